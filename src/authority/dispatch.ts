@@ -15,6 +15,7 @@ import {
   forkEvidence,
   labAppend,
   logRead,
+  nodeReport,
   nodeStarted,
   nodeStopping,
 } from './nodes.js';
@@ -63,6 +64,8 @@ export function dispatch(turn: Turn, command: Command): CommandOutcome {
       return logRead(turn, command);
     case 'nodeStopping':
       return nodeStopping(turn, command);
+    case 'nodeReport':
+      return nodeReport(turn, command);
     case 'keyDestroyed':
       return keyDestroyed(turn, command);
     case 'diverged':

@@ -3,6 +3,7 @@
 import { sha256 } from '../base/crypto.js';
 import { personNamed } from '../verify/people.js';
 import { voidForClock, voidForRun } from './audits.js';
+import { nodeReportBody } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import type { Testimony } from './testimony.js';
 import { clockBecame } from './troubles.js';
@@ -27,6 +28,9 @@ export function logRead(turn: Turn, { identity, count, address }: Of<'logRead'>)
 
 export const nodeStopping = (turn: Turn, { run }: Of<'nodeStopping'>): CommandOutcome =>
   accept(turn.record('nodeStopping', { run }));
+
+export const nodeReport = (turn: Turn, { report }: Of<'nodeReport'>): CommandOutcome =>
+  accept(turn.record('nodeReport', nodeReportBody(report)));
 
 export function clockTransition(turn: Turn, command: Of<'clockTransition'>): CommandOutcome {
   const { from, to, reason, detail, clock } = command;

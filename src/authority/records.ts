@@ -132,6 +132,10 @@ export const recordTypes = {
   sessionClosed: info('access', 'A session ended.'),
   nodeStarted: info('operation', 'A node’s process started.'),
   nodeStopping: info('operation', 'A node’s process stops as ordered.'),
+  nodeReport: info(
+    'operation',
+    'A node’s daily report: its files, versions, listeners, sources, keys, algorithms, and the clocks of other servers.',
+  ),
   diverged: info('operation', 'A node found that its own tree differs from the published one.'),
   stateDigest: info(
     'operation',

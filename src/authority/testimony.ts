@@ -6,11 +6,9 @@
 
 import {
   clockStates,
-  durNs,
   leapStates,
   peerVerdicts,
   referenceAnomalies,
-  taiNs,
   type ClockState,
   type DurNs,
   type LeapState,
@@ -23,6 +21,10 @@ import { asBytes, type CborReader } from '../base/cbor-reader.js';
 import { MAX_NOTE_BYTES } from '../verify/note.js';
 import { MAX_RECOVERY_BYTES } from '../verify/recovery.js';
 import type { AuditSample, MeasurementFacts } from './model.js';
+import { nodeReportBody, readNodeReport, type NodeReport } from './node-report.js';
+import { asInstant, isInstant, MAX_LENGTH, readInstant, readLength } from './testimony-values.js';
+
+export { readInstant };
 
 /** A reading of the node's own clock: the true time lies in [earliest, latest]. */
 export interface ClockWitness {
@@ -152,6 +154,8 @@ export type Testimony =
       readonly ended?: string | undefined;
     }
   | { readonly kind: 'nodeStopping'; readonly run: Uint8Array }
+  /** Once a day: what is installed and configured at this node. */
+  | { readonly kind: 'nodeReport'; readonly report: NodeReport }
   /** The node has no copy any more of the key with this SHA-256, which was replaced or compromised. */
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
   /** The node's own tree differs from the published one. */
@@ -231,6 +235,7 @@ export const testimonyKinds = [
   'logRead',
   'nodeStarted',
   'nodeStopping',
+  'nodeReport',
   'keyDestroyed',
   'diverged',
   'forkEvidence',
@@ -248,6 +253,7 @@ export const testimonyKinds = [
 /** Those that version 5 of the state machine does not know. */
 export const testimonySince6: readonly TestimonyKind[] = [
   'logRead',
+  'nodeReport',
   'keyDestroyed',
   'noticesSent',
   'noticeAcknowledged',
@@ -257,8 +263,6 @@ export const testimonySince6: readonly TestimonyKind[] = [
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 
-const MAX_INSTANT = 1n << 62n;
-const MAX_LENGTH = 1n << 60n;
 export const MAX_SAMPLES = 64;
 export const MAX_CERTIFICATE = 16_384;
 export const MAX_CLIENT_STATEMENT = 16_384;
@@ -324,6 +328,8 @@ export function readTestimony(kind: TestimonyKind, reader: CborReader): Testimon
       };
     case 'nodeStopping':
       return { kind, run: reader.bytes('run', { length: 16 }) };
+    case 'nodeReport':
+      return { kind, report: readNodeReport(reader) };
     case 'keyDestroyed':
       return { kind, key: reader.bytes('key', { length: 32 }) };
     case 'accessDenied':
@@ -454,6 +460,8 @@ export function testimonyBody(testimony: Testimony): CborObject {
       return clipTexts({ ...testimony, kind: undefined, clock: { ...testimony.clock } });
     case 'leapCheck':
       return { ...testimony, kind: undefined, clock: { ...testimony.clock } };
+    case 'nodeReport':
+      return nodeReportBody(testimony.report);
     case 'noticesSent':
       return { results: testimony.results.map((result) => ({ ...result })) };
     case 'report':
@@ -581,29 +589,6 @@ const readWhy = (reader: CborReader): { reason: string | undefined; detail: stri
 
 const readAddress = (reader: CborReader): string | undefined =>
   reader.optionalText('address', { max: textLimits.address });
-
-export const readInstant = (reader: CborReader, key: string): TaiNs => asInstant(reader.value(key), key);
-
-const isInstant = (value: bigint): boolean => -MAX_INSTANT <= value && value <= MAX_INSTANT;
-
-function asInstant(value: CborValue, path: string): TaiNs {
-  if (typeof value !== 'number' && typeof value !== 'bigint') {
-    throw new CborError('wrongType', path, 'an instant is expected');
-  }
-  const instant = BigInt(value);
-  if (!isInstant(instant)) {
-    throw new CborError('outOfRange', path, 'an instant between the years 1824 and 2116 is expected');
-  }
-  return taiNs(instant);
-}
-
-function readLength(reader: CborReader, key: string): DurNs {
-  const value = reader.int64(key);
-  if (value > MAX_LENGTH || value < -MAX_LENGTH) {
-    throw new CborError('outOfRange', key, 'a length of at most 36 years is expected');
-  }
-  return durNs(value);
-}
 
 function readOffset(reader: CborReader): number {
   const value = reader.int('taiMinusUtc');

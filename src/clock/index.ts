@@ -13,6 +13,7 @@ export type { SourceStatus } from './core/source.js';
 export type { AnomalyEvent, ClockEvent, ComparisonEvent, SourceRole } from './core/events.js';
 export { checkHostClock } from './chronyd/host-check.js';
 export type { HostClockFinding } from './chronyd/host-check.js';
+export { askServerClock } from './server-clock.js';
 export { wallMinusMonoSharply } from './monotonic.js';
 export type { PossibleLeap } from './core/leap-keeper.js';
 export type { LeapKnowledge } from './core/leap-policy.js';

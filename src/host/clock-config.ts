@@ -2,6 +2,7 @@
 
 import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
+import { MAX_LISTED } from '../authority/node-report.js';
 import {
   canSteer,
   checkSources,
@@ -34,6 +35,8 @@ export interface ClockConfig {
   readonly leapSeconds: string | null;
   /** Null in a laboratory that does not ask for it: the clock of its host is nobody's business. */
   readonly hostClock: HostClockConfig | null;
+  /** Other servers that keep logs: the daily report compares their clocks with the TAA clock. */
+  readonly otherServers: readonly { readonly name: string; readonly address: HostPort }[];
 }
 
 const NTS_PORT = 4460;
@@ -42,7 +45,7 @@ const DEFAULT_CHRONY_CONF = '/etc/chrony/chrony.conf';
 const roles = ['reference', 'monitor'] as const;
 
 export function readClock(clock: Section, lab: boolean): ClockConfig {
-  clock.allow(['profile', 'sources', 'rhoFloorPpb', 'leapSeconds', 'hostClock']);
+  clock.allow(['profile', 'sources', 'rhoFloorPpb', 'leapSeconds', 'hostClock', 'otherServers']);
   const profile = clock.oneOf('profile', ['public-nict', 'leased', 'lab']);
   if (profile === 'lab' && !lab) {
     throw clock.error(
@@ -61,6 +64,7 @@ export function readClock(clock: Section, lab: boolean): ClockConfig {
     rhoFloorPpb: clock.integer('rhoFloorPpb', 2_000, 1_000_000, 15_000),
     leapSeconds: clock.has('leapSeconds') ? clock.path('leapSeconds') : null,
     hostClock: readHostClock(clock, lab),
+    otherServers: clock.has('otherServers') ? readOtherServers(clock) : [],
   };
 }
 
@@ -118,6 +122,19 @@ function readHostClock(clock: Section, lab: boolean): HostClockConfig | null {
     chronyd: host.has('chronyd') ? host.hostPort('chronyd') : DEFAULT_CHRONYD,
     configuration: host.has('configuration') ? host.path('configuration') : DEFAULT_CHRONY_CONF,
   };
+}
+
+function readOtherServers(clock: Section): ClockConfig['otherServers'] {
+  const servers = clock.list('otherServers').map((server) => {
+    server.allow(['name', 'address']);
+    return { name: server.text('name'), address: server.hostPort('address') };
+  });
+  if (servers.length <= MAX_LISTED) return servers;
+  throw clock.error(
+    'otherServers',
+    `has ${servers.length} servers, and a report holds ${MAX_LISTED}`,
+    'let another node check the rest',
+  );
 }
 
 function readSource(source: Section): ClockSourceOptions {

@@ -42,6 +42,7 @@ import { tryListeners } from './listen-trial.js';
 import { coreSnapshot, Metrics } from './metrics.js';
 import { MonthlyReports } from './monthly-reports.js';
 import { NodeHistory } from './node-history.js';
+import { reportDaily } from './node-report.js';
 import { hasRunBefore, openStore, suspectLog } from './node-store.js';
 import { deliverNotices } from './notice-delivery.js';
 import { PeerWatch } from './peer-watch.js';
@@ -68,7 +69,7 @@ export interface DaemonOptions {
 
 export interface Daemon {
   readonly core: NodeCore;
-  /** Takes up a new TLS certificate; the notifier is told what came of it. */
+  /** Takes up a new TLS certificate, and reports anew; the notifier is told what came of it. */
   reload(): Promise<void>;
   /** Hands leadership over, ends sessions, closes everything. */
   stop(): Promise<void>;
@@ -320,10 +321,23 @@ async function serve(
     destroyed: (key, done) => core.testimony.keyDestroyed(key, done),
   });
   const teller = new EndsTeller(ends, notifier);
+  const daily = reportDaily({
+    core,
+    config,
+    history,
+    notifier,
+    clock: world.clock,
+    host: records.host,
+    tls: () => renewal.tls,
+  });
   return {
     core,
-    reload: () => renewal.reload(),
+    reload: async () => {
+      await renewal.reload();
+      daily.again();
+    },
     stop: async () => {
+      daily.close();
       renewal.close();
       world.issuingKeys.close();
       await stopCore();

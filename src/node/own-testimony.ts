@@ -14,6 +14,7 @@ import type { ComparisonEvent, EventTime, LeapEvent } from '../clock/core/events
 import { halfWidthOf } from '../clock/core/reading.js';
 import { encodeCommand, mayStandTogether } from '../authority/commands.js';
 import type { MeasurementFacts } from '../authority/model.js';
+import type { NodeReport } from '../authority/node-report.js';
 import { needsSeal } from '../authority/seal.js';
 import type { SignedCommandSubmission } from './node-api.js';
 import type { ClockReading, DurNs } from '../time/types.js';
@@ -233,6 +234,11 @@ export class Testimony {
 
   nodeStopping(done: Done): void {
     this.#propose({ kind: 'nodeStopping', run: this.#run }, durNs(NS_PER_S), done);
+  }
+
+  /** Known to state machine version 6 only. */
+  nodeReport(report: NodeReport, done: Done): void {
+    this.#propose({ kind: 'nodeReport', report }, PERSISTENCE, done);
   }
 
   /** @param key SHA-256 of its DER SubjectPublicKeyInfo */

@@ -83,6 +83,7 @@ test('the golden records hold one of every type but those that only a cluster at
       'keyCompromised',
       'keyDestroyed',
       'versionRaised',
+      'nodeReport',
       'entryOpened',
       'entryChanged',
       'entryClosed',

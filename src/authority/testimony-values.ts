@@ -1,0 +1,31 @@
+/** Instants and lengths in testimony. Their limits keep every later sum of them within 64 bits. */
+
+import { CborError, type CborValue } from '../base/cbor.js';
+import type { CborReader } from '../base/cbor-reader.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '../time/types.js';
+
+const MAX_INSTANT = 1n << 62n;
+export const MAX_LENGTH = 1n << 60n;
+
+export const readInstant = (reader: CborReader, key: string): TaiNs => asInstant(reader.value(key), key);
+
+export const isInstant = (value: bigint): boolean => -MAX_INSTANT <= value && value <= MAX_INSTANT;
+
+export function asInstant(value: CborValue, path: string): TaiNs {
+  if (typeof value !== 'number' && typeof value !== 'bigint') {
+    throw new CborError('wrongType', path, 'an instant is expected');
+  }
+  const instant = BigInt(value);
+  if (!isInstant(instant)) {
+    throw new CborError('outOfRange', path, 'an instant between the years 1824 and 2116 is expected');
+  }
+  return taiNs(instant);
+}
+
+export function readLength(reader: CborReader, key: string): DurNs {
+  const value = reader.int64(key);
+  if (value > MAX_LENGTH || value < -MAX_LENGTH) {
+    throw new CborError('outOfRange', key, 'a length of at most 36 years is expected');
+  }
+  return durNs(value);
+}

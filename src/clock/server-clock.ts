@@ -1,0 +1,72 @@
+/** One look at the clock of a server by NTP. It is only compared: nothing of it enters the estimate, so it needs no thread of its own. */
+
+import { randomBytes } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { decodeNtp, encodeRequest, MODE_SERVER, posixNsFromNtp } from './core/ntp-packet.js';
+
+const PATIENCE_MS = 2_000;
+const ATTEMPTS = 3;
+
+/** POSIX ns. */
+interface Bounds {
+  readonly earliest: bigint;
+  readonly latest: bigint;
+}
+
+/** That clock − ours lies in [low, high]. Unit: ns. */
+export interface ServerDifference {
+  readonly low: bigint;
+  readonly high: bigint;
+}
+
+/**
+ * A server that says that it is not synchronised still tells its time, and that is what is asked.
+ * @param now our clock; null while it does not know the time
+ * @returns null without an answer; never rejects
+ */
+export async function askServerClock(
+  { host, port }: { readonly host: string; readonly port: number },
+  now: () => Bounds | null,
+): Promise<ServerDifference | null> {
+  const found = await lookup(host).catch(() => null);
+  if (found === null) return null;
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const difference = await exchange({ ...found, port }, now);
+    if (difference !== null) return difference;
+  }
+  return null;
+}
+
+function exchange(
+  { address, family, port }: { readonly address: string; readonly family: number; readonly port: number },
+  now: () => Bounds | null,
+): Promise<ServerDifference | null> {
+  const socket = createSocket(family === 6 ? 'udp6' : 'udp4').unref();
+  const nonce = randomBytes(8).readBigUInt64BE();
+  let timer: NodeJS.Timeout;
+  let sent: Bounds | null = null;
+  return new Promise<ServerDifference | null>((resolve) => {
+    timer = setTimeout(() => resolve(null), PATIENCE_MS);
+    socket.on('error', () => resolve(null));
+    socket.on('message', (bytes) => {
+      const [received, answer] = [now(), decodeNtp(bytes)];
+      if (!answer.ok || answer.packet.mode !== MODE_SERVER || answer.packet.origin !== nonce) return;
+      const { receive, transmit } = answer.packet;
+      if (sent === null || received === null || transmit === 0n) resolve(null);
+      else
+        resolve({
+          low: posixNsFromNtp(transmit) - received.latest,
+          high: posixNsFromNtp(receive) - sent.earliest,
+        });
+    });
+    socket.once('connect', () => {
+      sent = now();
+      socket.send(encodeRequest(nonce));
+    });
+    socket.connect(port, address);
+  }).finally(() => {
+    clearTimeout(timer);
+    socket.close();
+  });
+}
