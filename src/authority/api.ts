@@ -1,6 +1,7 @@
 /** The interface of the replicated state machine. Implemented in ./authority.ts, driven by src/node. */
 
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
+import type { LastBackup } from './backups.js';
 import type { OrderCommand } from './commands.js';
 import type { Interruption } from './service.js';
 import type { ClockReleased } from './state.js';
@@ -209,6 +210,8 @@ export interface Authority {
   register(): RegisterState;
   /** Monthly reports on record. To be read only. */
   reports(): ReportsState;
+  /** By node. */
+  backups(): ReadonlyMap<string, LastBackup>;
   people(): People;
   /** Orders that wait for the signatures of more people, oldest first. */
   waitingOrders(): readonly WaitingView[];

@@ -305,6 +305,10 @@ class StateMachine implements Authority {
     return this.#state.people.known;
   }
 
+  backups(): State['backups'] {
+    return this.#state.backups;
+  }
+
   reports(): State['reports'] {
     return this.#state.reports;
   }

@@ -43,6 +43,7 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     outbox: emptyOutbox(),
     reports: bornReports(),
     spentKeys: new Map(),
+    backups: new Map(),
     interruptions: [],
     uncovered: 1,
     lastBoundary: taiNs(0n),

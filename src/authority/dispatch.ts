@@ -1,6 +1,7 @@
 /** Each kind of command and what applies it. */
 
 import { applyConfirm, applyIssue, applyMeasure, applyVoid } from './audits.js';
+import { backupMade } from './backups.js';
 import { acknowledgeStop, closeSession, openSession } from './clients.js';
 import type { Command } from './commands.js';
 import { applyDenied } from './denials.js';
@@ -66,6 +67,8 @@ export function dispatch(turn: Turn, command: Command): CommandOutcome {
       return nodeStopping(turn, command);
     case 'nodeReport':
       return nodeReport(turn, command);
+    case 'backupMade':
+      return backupMade(turn, command);
     case 'keyDestroyed':
       return keyDestroyed(turn, command);
     case 'diverged':

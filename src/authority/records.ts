@@ -136,6 +136,7 @@ export const recordTypes = {
     'operation',
     'A node’s daily report: its files, versions, listeners, sources, keys, algorithms, and the clocks of other servers.',
   ),
+  backupMade: info('operation', 'A backup of a node was made, read back and verified: how far it goes.'),
   diverged: info('operation', 'A node found that its own tree differs from the published one.'),
   stateDigest: info(
     'operation',

@@ -26,6 +26,7 @@ import { bornRegister } from './register.js';
 import { readReports, reportsBody } from './reports-image.js';
 import { bornReports } from './reports.js';
 import { refusalReasons, refuse, type CommandOutcome, type RefusalReason } from './refusals.js';
+import { backupsBody, readBackups } from './backups.js';
 import { readSpentKeys, spentKeysBody } from './spent-keys.js';
 import { MAX_INTERRUPTIONS, serviceScopes, type Interruption } from './service.js';
 import {
@@ -84,6 +85,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     interruptions: state.interruptions.length === 0 ? undefined : state.interruptions.map(interruptionBody),
     waiting: state.people.waiting.size === 0 ? undefined : mapped(state.people.waiting, waitingBody),
     spentKeys: spentKeysBody(state.spentKeys),
+    backups: backupsBody(state.backups),
     uncovered: state.uncovered,
     lastBoundary: state.lastBoundary,
   });
@@ -181,6 +183,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     outbox: reader.optionalMap('outbox', readOutbox) ?? emptyOutbox(),
     reports: reader.optionalMap('reports', readReports) ?? bornReports(),
     spentKeys: reader.has('spentKeys') ? readSpentKeys(reader.value('spentKeys')) : new Map<string, never>(),
+    backups: reader.has('backups') ? readBackups(reader.value('backups')) : new Map<string, never>(),
     interruptions: reader.has('interruptions')
       ? reader.maps('interruptions', readInterruption, MAX_INTERRUPTIONS)
       : [],

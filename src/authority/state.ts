@@ -8,6 +8,7 @@
 import type { TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
+import type { Backups } from './backups.js';
 import type { MembersState } from './members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
 import type { Outbox } from './outbox.js';
@@ -137,6 +138,7 @@ export interface State {
   readonly outbox: Outbox;
   readonly reports: ReportsState;
   spentKeys: SpentKeys;
+  readonly backups: Backups;
   /** Of the service: planned, in force or final, in the order in which they changed. */
   interruptions: readonly Interruption[];
   /** Leaves since the last checkpoint boundary, and when that was. */

@@ -20,11 +20,12 @@ import { CborError, type CborInput, type CborObject, type CborValue } from '../b
 import { asBytes, type CborReader } from '../base/cbor-reader.js';
 import { MAX_NOTE_BYTES } from '../verify/note.js';
 import { MAX_RECOVERY_BYTES } from '../verify/recovery.js';
+import { readBackupMade, type BackupMade } from './backups.js';
 import type { AuditSample, MeasurementFacts } from './model.js';
 import { nodeReportBody, readNodeReport, type NodeReport } from './node-report.js';
 import { asInstant, isInstant, MAX_LENGTH, readInstant, readLength } from './testimony-values.js';
 
-export { readInstant };
+export { readInstant, type BackupMade };
 
 /** A reading of the node's own clock: the true time lies in [earliest, latest]. */
 export interface ClockWitness {
@@ -156,6 +157,7 @@ export type Testimony =
   | { readonly kind: 'nodeStopping'; readonly run: Uint8Array }
   /** Once a day: what is installed and configured at this node. */
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
+  | ({ readonly kind: 'backupMade' } & BackupMade)
   /** The node has no copy any more of the key with this SHA-256, which was replaced or compromised. */
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
   /** The node's own tree differs from the published one. */
@@ -236,6 +238,7 @@ export const testimonyKinds = [
   'nodeStarted',
   'nodeStopping',
   'nodeReport',
+  'backupMade',
   'keyDestroyed',
   'diverged',
   'forkEvidence',
@@ -254,6 +257,7 @@ export const testimonyKinds = [
 export const testimonySince6: readonly TestimonyKind[] = [
   'logRead',
   'nodeReport',
+  'backupMade',
   'keyDestroyed',
   'noticesSent',
   'noticeAcknowledged',
@@ -330,6 +334,8 @@ export function readTestimony(kind: TestimonyKind, reader: CborReader): Testimon
       return { kind, run: reader.bytes('run', { length: 16 }) };
     case 'nodeReport':
       return { kind, report: readNodeReport(reader) };
+    case 'backupMade':
+      return { kind, ...readBackupMade(reader) };
     case 'keyDestroyed':
       return { kind, key: reader.bytes('key', { length: 32 }) };
     case 'accessDenied':

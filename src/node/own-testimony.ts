@@ -5,6 +5,7 @@
  */
 
 import type {
+  BackupMade,
   ClockWitness,
   NoticeSent,
   ReportFound,
@@ -239,6 +240,11 @@ export class Testimony {
   /** Known to state machine version 6 only. */
   nodeReport(report: NodeReport, done: Done): void {
     this.#propose({ kind: 'nodeReport', report }, PERSISTENCE, done);
+  }
+
+  /** Known to state machine version 6 only. */
+  backupMade(made: BackupMade, done: Done): void {
+    this.#propose({ kind: 'backupMade', ...made }, PATIENCE, done);
   }
 
   /** @param key SHA-256 of its DER SubjectPublicKeyInfo */

@@ -84,6 +84,7 @@ test('the golden records hold one of every type but those that only a cluster at
       'keyDestroyed',
       'versionRaised',
       'nodeReport',
+      'backupMade',
       'entryOpened',
       'entryChanged',
       'entryClosed',
