@@ -202,7 +202,8 @@ export interface NoticeSent {
   readonly reply: string;
 }
 
-export const noticeOutcomes = ['delivered', 'refused'] as const;
+/** `deferred`: it has not arrived so far, and is still owed. */
+export const noticeOutcomes = ['delivered', 'refused', 'deferred'] as const;
 
 export interface ReportFound {
   readonly subscriber: string;
