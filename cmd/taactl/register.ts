@@ -7,7 +7,7 @@ import { hexOf } from '../../src/base/bytes.js';
 import { dayText } from '../../src/files/written-day.js';
 import { ELSEWHERE, outcomes } from '../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../src/register/kinds.js';
-import { kindNamed } from '../../src/register/entry-list.js';
+import { kindNamed, NOT_BY_HAND } from '../../src/register/entry-list.js';
 import { lacksOf, lastDay, standingOf } from '../../src/register/standing.js';
 import { taiNs } from '../../src/time/types.js';
 import { utc } from './durations.js';
@@ -223,6 +223,7 @@ const open = command(
       .option('new-site', newSite),
   async (flags, session) => {
     const kind = kindOf(flags.kind);
+    if (kind === 'taa-policy') throw usageError(NOT_BY_HAND);
     const fields = plainFields(flags);
     if (entryKinds[kind].each === 'site' && flags.site === undefined)
       throw usageError(`a ${kind} belongs to a site; give --site`);

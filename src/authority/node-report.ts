@@ -30,6 +30,22 @@ export interface NodeReport {
   /** Codes of what is wrong with the clock of the host. */
   readonly hostFindings: readonly string[];
   readonly otherClocks: readonly ComparedClock[];
+  /** Absent while the register has no TAA policy. */
+  readonly practice?: ExaminedPractice | undefined;
+}
+
+export const pageStates = ['registered', 'other', 'unreachable'] as const;
+
+/** The TAA policy is a file, and its page is on a web server: apply can see neither. */
+export interface ExaminedPractice {
+  /** The record of the last step of its entry. */
+  readonly step: number;
+  /** 0: the entry holds no policy with all items. */
+  readonly version: number;
+  /** Values that it states, and that are not those in force. */
+  readonly outdated: readonly string[];
+  /** What its address served. */
+  readonly page: (typeof pageStates)[number];
 }
 
 export interface InstalledFiles {
@@ -130,6 +146,12 @@ export const readNodeReport = (reader: CborReader): NodeReport => ({
   hostClock: reader.map('hostClock', readClock),
   hostFindings: texts(reader, 'hostFindings'),
   otherClocks: reader.maps('otherClocks', readClock, MAX_LISTED),
+  practice: reader.optionalMap('practice', (practice) => ({
+    step: practice.uint('step'),
+    version: practice.uint('version'),
+    outdated: texts(practice, 'outdated'),
+    page: practice.oneOf('page', pageStates),
+  })),
 });
 
 const readHost = (host: CborReader): HostFacts => ({

@@ -57,6 +57,10 @@ export interface NewEntry {
   readonly fields: Partial<EntryFields>;
 }
 
+/** The entry of the TAA policy in force. */
+export const practiceEntry = ({ entries }: RegisterState): Entry | undefined =>
+  [...entries.values()].find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
+
 /** Why these cannot be opened now, or null. */
 export function faultOfOpening(state: State, entries: readonly NewEntry[]): CommandRefusal | null {
   const { register } = state;
@@ -64,6 +68,9 @@ export function faultOfOpening(state: State, entries: readonly NewEntry[]): Comm
   const open = [...register.entries.values()].filter(({ closed }) => closed === null).length;
   if (open + entries.length > MAX_ENTRIES - FOR_INCIDENTS)
     return refuse('REGISTER_FULL', 'as many entries are open as are allowed; close some');
+  const policies = entries.filter(({ kind }) => kind === 'taa-policy').length;
+  if (policies > (practiceEntry(register) === undefined ? 1 : 0))
+    return refuse('ENTRY_NOT_ALLOWED', 'there is one TAA policy; publish a new version of it');
   for (const { fields } of entries) {
     const fault = faultOfFields(state, fields);
     if (fault !== null) return fault;

@@ -34,6 +34,8 @@ export const columnNamed = (header: string): Column | null =>
 
 export const columnNames: readonly string[] = Object.keys(columns).filter((column) => column !== 'ignored');
 
+export const NOT_BY_HAND = 'the TAA policy is checked before it is registered: taactl practice publish';
+
 /** The kind with this name, or with this English or Japanese title; null if there is none. */
 export const kindNamed = (text: string): EntryKind | null =>
   entryKindNames.find((kind) =>
@@ -74,6 +76,7 @@ export function entryOf(cells: Cells): ListedEntry | Fault {
     return { fault: `readers is one of ${readers.join(', ')}, not ${JSON.stringify(cells.readers)}` };
   const sites = several(cells.sites, /[,;、\n]/);
   const subscribers = several(cells.subscribers, /[,;、\n]/);
+  if (kind === 'taa-policy') return { fault: NOT_BY_HAND };
   if (entryKinds[kind].each === 'site' && sites.length === 0)
     return { fault: `a ${kind} belongs to a site; name it in the column site` };
   return {

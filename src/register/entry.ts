@@ -32,7 +32,7 @@ export interface EntryFields {
   readonly until: Day | null;
   /** The day by which the next step has to be taken. */
   readonly due: Day | null;
-  /** Since when what happened lasts, and when it is expected to be over: of an incident. TAI ns. */
+  /** Since when an incident lasts or a version of the TAA policy is in force, and when an incident is expected to be over. TAI ns. */
   readonly since: bigint | null;
   readonly expected: bigint | null;
   readonly readers: Readers;

@@ -70,6 +70,13 @@ const work = (en: string, ja: string, rows: readonly string[], more: Partial<Ent
 
 const kinds = {
   // ---- papers of the whole TAA
+  // One entry holds all its versions (src/practice/version.ts).
+  'taa-policy': paper('TAA policy', '運用規程', ['D1 H', 'D3.3'], {
+    stages: { published: 'permits' },
+    closing: 'permits',
+    tells: ['responsible', 'subscribers'],
+    readers: 'everybody',
+  }),
   'organisation-chart': paper('Organisation chart', '組織図', ['O3 H', 'O3.1', 'O3.4']),
   'staff-roles': paper('Roles and their requirements', '各役職の役割・要件', ['O3 H', 'O3.2']),
   training: paper('Training plan or records', '教育訓練の記録・計画書', ['O3 H', 'O3.2']),

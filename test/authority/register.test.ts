@@ -214,3 +214,17 @@ test('an erased document is known after a restart, even if nothing else is in th
   cluster.restart();
   t.deepEqual([...cluster.authority.register().erased.keys()], ['07'.repeat(32)]);
 });
+
+test('there is one TAA policy, and every subscriber hears of each of its versions', (t) => {
+  const { by, change, close } = registerOf();
+  const policy: NewEntry = { kind: 'taa-policy', fields: { documents: [paper('version 1')] } };
+  const told = ({ records }: Step) => records.flatMap((record) => record.get('kind') ?? []);
+  t.is(by('ada', open(policy, policy)).reason, 'ENTRY_NOT_ALLOWED');
+  t.deepEqual(told(by('ada', open(policy))), ['disclosureChanged']);
+  t.is(by('ada', open(policy)).reason, 'ENTRY_NOT_ALLOWED');
+  t.deepEqual(told(by('ada', change(1, { responsible: 'olga' }))), []);
+  const documents = [paper('version 2'), paper('version 1')];
+  t.deepEqual(told(by('ada', change(1, { documents }))), ['disclosureChanged']);
+  t.deepEqual(told(by('ada', close(1))), []);
+  t.deepEqual(told(by('ada', open(policy))), ['disclosureChanged']);
+});

@@ -34,6 +34,7 @@ export const sampleNodeReport = (now: number): NodeReport => ({
   ],
   algorithms: { list: 'CRYPTREC LS-0001-2022R2', tls: ['TLSv1.3'], exceptions: [] },
   hostClock: { name: 'host clock', difference: near },
+  practice: { step: 7, version: 2, outdated: ['limit'], page: 'other' },
   hostFindings: [],
   otherClocks: [{ name: 'prometheus', difference: near }],
 });

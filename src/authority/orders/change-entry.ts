@@ -1,7 +1,7 @@
 import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, stagesOf } from '../../register/kinds.js';
-import { tellOfIncident } from '../incident-notices.js';
+import { tellOfEntry } from '../entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { documentsOf, faultOfFields, nameDocument, noRoomFor, openEntryOf } from '../register.js';
 import { orderKind } from './kind.js';
@@ -52,7 +52,7 @@ export const changeEntry = orderKind(
       const changed = { ...entry, ...order.change, stage, changed: leaf };
       register.entries.set(entry.number, changed);
       for (const hash of named) nameDocument(turn, { hash, leaf });
-      tellOfIncident(turn, entry, changed, leaf);
+      tellOfEntry(turn, entry, changed, leaf);
       return accept(leaf);
     },
   },

@@ -1,7 +1,7 @@
 import { oneOf, orderFormat, reason, uint } from '../../verify/order-fields.js';
 import { outcomes } from '../../register/entry.js';
 import { entryKindNames, entryKinds } from '../../register/kinds.js';
-import { tellOfIncident } from '../incident-notices.js';
+import { tellOfEntry } from '../entry-notices.js';
 import { accept } from '../refusals.js';
 import { openEntryOf } from '../register.js';
 import { orderKind } from './kind.js';
@@ -35,7 +35,7 @@ export const closeEntry = orderKind(
       const leaf = record();
       const closed = { ...found.entry, changed: leaf, closed: turn.time };
       register.entries.set(order.entry, closed);
-      tellOfIncident(turn, found.entry, closed, leaf);
+      tellOfEntry(turn, found.entry, closed, leaf);
       return accept(leaf);
     },
   },

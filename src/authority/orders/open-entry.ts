@@ -1,7 +1,7 @@
 import { orderFormat, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, strictest } from '../../register/kinds.js';
-import { tellOfIncident } from '../incident-notices.js';
+import { tellOfEntry } from '../entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../register.js';
 import { orderKind } from './kind.js';
@@ -35,7 +35,7 @@ export const openEntry = orderKind(orderFormat('openEntry', { entries: newEntrie
     if (fault !== null) return fault;
     const leaf = record({ first: turn.state.register.last + 1 });
     const opened = entries.map((entry) => addEntry(turn, entry, leaf));
-    for (const entry of opened) tellOfIncident(turn, null, entry, leaf);
+    for (const entry of opened) tellOfEntry(turn, null, entry, leaf);
     return accept(leaf);
   },
 });

@@ -1,9 +1,10 @@
 /**
- * What subscribers hear of the incidents that concern them: beginning, expected recovery and end. One that began by itself is told by
- * whatever caused it; its recovery and end are told here.
+ * What subscribers hear of the register: each version of the TAA policy, and beginning, expected recovery and end of the incidents that
+ * concern them. One that began by itself is told by whatever caused it; its recovery and end are told here.
  */
 
 import type { LeafIndex } from '../audit/types.js';
+import { equalBytes } from '../base/bytes.js';
 import type { Entry } from '../register/entry.js';
 import { taiNs } from '../time/types.js';
 import { tell } from './outbox.js';
@@ -23,7 +24,19 @@ const instantOrNone = (value: bigint | null) => (value === null ? undefined : ta
 const sinceOf = ({ since }: Entry, turn: Turn) => taiNs(since ?? turn.time);
 
 /** @param before null: it is new */
-export function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+export function tellOfEntry(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  if (now.kind === 'taa-policy') tellOfPractice(turn, before, now, leaf);
+  else tellOfIncident(turn, before, now, leaf);
+}
+
+/** Its first document is the newest version; `since` is when that comes into force. */
+function tellOfPractice(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  const [was, is] = [before?.documents[0], now.documents[0]];
+  if (is === undefined || (was !== undefined && equalBytes(was, is))) return;
+  tell(turn, { kind: 'disclosureChanged', leaf, subscribers: 'all', facts: { from: sinceOf(now, turn) } });
+}
+
+function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
   const subscribers = concerned(now);
   if (subscribers === null) return;
   const incident = String(now.number);
