@@ -7,6 +7,7 @@ import { cp, link, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
+import { linkable } from './database-copy.js';
 import { messageOf, StoreError } from './errors.js';
 import type { Engine, IterateOptions, Visit } from './kv.js';
 import { OPEN_TABLES, WRITE_BUFFER_BYTES } from './rocksdb.js';
@@ -96,12 +97,13 @@ async function iterate(db: Handle, options: IterateOptions, visit: Visit): Promi
 /** Tables never change once written, so links do; what LevelDB appends to or replaces is copied. */
 async function copyForReading(location: string, place: PrivateCopy): Promise<Scratch> {
   const names = await readdir(location);
+  const mayLink = linkable(names);
   const copy = place === 'beside' ? scratchBeside(location) : openScratch('taa-inspect-');
   try {
     for (const name of names) {
       if (name === 'LOCK') continue;
       const [from, to] = [join(location, name), join(copy.directory, name)];
-      if (!/\.(ldb|sst)$/.test(name)) await cp(from, to);
+      if (!mayLink(name)) await cp(from, to);
       else if (place === 'beside')
         await link(from, to).catch((cause: unknown) => refuseCopy(location, cause));
       else await link(from, to).catch(() => cp(from, to));

@@ -2,7 +2,17 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { openKeyValueStore } from '../../src/store/kv.js';
@@ -19,6 +29,8 @@ async function database(location: string): Promise<string> {
   await store.batch([{ type: 'put', key, value: new Uint8Array(100_000) }], true);
   await store.compact({ gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) });
   await store.close();
+  // Tables are linked once a write-ahead file is newer.
+  await (await openKeyValueStore(levelEngine(location))).close();
   return location;
 }
 
@@ -39,6 +51,21 @@ test('a copy beside the database links its tables, and is gone after close', asy
   t.is((await store.get(key))?.length, 100_000);
   await store.close();
   t.deepEqual(beside(location), []);
+});
+
+test('the engine on a copy wrote, through a link, into a table that the node was still writing', async (t) => {
+  const location = await database(join(temporaryDirectory(), 'index'));
+  const node = await openKeyValueStore(levelEngine(location));
+  await node.batch([{ type: 'put', key, value: new Uint8Array(10) }], true);
+  const newest = Math.max(...readdirSync(location).map((name) => Number.parseInt(name, 10) || 0));
+  const unfinished = [1, 2, 3, 4].map((n) => join(location, `${String(newest + n).padStart(6, '0')}.ldb`));
+  for (const table of unfinished) writeFileSync(table, 'half of a table');
+  await (await openKeyValueStore(levelEngine(location, 'beside'), reading)).close();
+  t.deepEqual(
+    new Set(unfinished.map((table) => readFileSync(table, 'latin1'))),
+    new Set(['half of a table']),
+  );
+  await node.close();
 });
 
 /** Another volume than that of the temporary directory, on most machines with Linux. */
