@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /**
  * The daemon: `taad --config FILE` runs a node, `taad --check-config FILE` says whether it could and what it would survive,
+ * `taad backup` and `taad restore` keep its records elsewhere and bring them back,
  * `taad recover` goes on with one member after the majority was lost for good, `taad move-ledger` changes the engine of the ledger.
  * `taad lab` is the laboratory, and `taad build-rocksdb` compiles that engine: both exist in every kind of installation.
  */
@@ -8,7 +9,6 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { findPackageRoot } from '../src/files/package-root.js';
 import { collectorFlags } from '../src/host/collector.js';
@@ -19,6 +19,7 @@ import { LastEnd } from '../src/host/last-end.js';
 import { preferThisSession } from '../src/host/processor-share.js';
 import { packageVersion } from '../src/host/version.js';
 import { endProcess } from '../src/store/index.js';
+import { parsed, usageError } from './taad-options.js';
 
 const version = packageVersion();
 
@@ -116,6 +117,10 @@ function endUnstarted(error: unknown): void {
 
 const USAGE = `taad --config FILE                            run a node with this configuration file
 taad --check-config FILE                      check a configuration file and what the cluster survives
+taad backup --config FILE --to DIR            bring the backup in DIR up to date, while the node runs
+  [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
+taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup
+  [--checkpoint FILE…]                        compare it with checkpoints, receipts or other backups, and name what is lost
 taad recover --config FILE                    what is to be ordered so that this node can go on alone
 taad recover --config FILE --recovery FILE    go on alone by the signed recovery file, after the majority was lost for good
 taad move-ledger --config FILE                move the ledger of a stopped node to the engine in its configuration, or to LevelDB
@@ -130,6 +135,8 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
     const { laboratory } = await import('./lab.js');
     return laboratory({ arguments: args, name: 'taad lab' });
   },
+  backup: async (args) => (await import('./backup.js')).backupCommand(args),
+  restore: async (args) => (await import('./backup.js')).restoreCommand(args),
   'build-rocksdb': (args) => {
     const program = join(findPackageRoot(), 'scripts', 'build-rocksdb.js');
     const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
@@ -137,33 +144,26 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
   },
 };
 
-const usageError = (message: string): Error => Object.assign(new Error(message), { usage: true });
-
-/** By Node's own parser: to load the one of `taactl` takes a tenth of the start of a node. */
 function commandLine() {
-  try {
-    const { values, positionals } = parseArgs({
-      allowPositionals: true,
-      options: {
-        config: { type: 'string' },
-        'check-config': { type: 'string' },
-        recovery: { type: 'string' },
-        help: { type: 'boolean' },
-        version: { type: 'boolean' },
-      },
-    });
-    return { ...values, command: positionals.join(' ') };
-  } catch (error) {
-    // What follows the first sentence is about arguments that begin with a dash.
-    throw usageError(`${(error as Error).message.split('. ', 1).join('')}: see taad --help`);
-  }
+  const { values, positionals } = parsed({
+    allowPositionals: true,
+    options: {
+      config: { type: 'string' },
+      'check-config': { type: 'string' },
+      recovery: { type: 'string' },
+      help: { type: 'boolean' },
+      version: { type: 'boolean' },
+    },
+  });
+  return { ...values, command: positionals.join(' ') };
 }
 
 async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
+  const isHelp = ['backup', 'restore'].includes(first) && rest.includes('--help');
+  const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
   // Connections and timers of a laboratory may be left over.
   if (tool !== undefined) process.exit(await tool(rest));
   const { command, config, recovery, 'check-config': checked, ...asked } = commandLine();

@@ -22,10 +22,10 @@ import { command, optional } from './options.js';
 
 export const verifyCommand = command(
   'verify',
-  'verify the whole log: of the running nodes, or of a copied data directory',
+  'verify the whole log: of the running nodes, of a backup, or of a copied data directory',
   (sub) =>
     sub
-      .option('data-dir', optional('a copied data directory, verified offline'))
+      .option('data-dir', optional('a backup or a copied data directory, verified offline'))
       .option('checkpoint', {
         type: 'string',
         array: true,

@@ -35,6 +35,8 @@ export interface LedgerWrites {
   readonly bodies: readonly DetachedBody[];
   /** Published checkpoints, as signed notes. */
   readonly checkpoints: readonly { readonly size: TreeSize; readonly note: Uint8Array }[];
+  /** They were published long ago, and none of them is spare, however quickly they are written. */
+  readonly oldCheckpoints?: true;
   readonly image?: LedgerImage;
   readonly origin?: LedgerOrigin;
   /** The newest snapshot that this node can prove to a node that was left behind (./kept-snapshot.ts). */

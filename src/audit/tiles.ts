@@ -36,6 +36,14 @@ export function partialWidth(size: TreeSize, level: number): number {
   return nodesAtLevel(size, level) % TILE_WIDTH;
 }
 
+/** The tiles that become full together with this entry bundle, the lowest first. */
+export function tilesWith(bundle: number): readonly TileRef[] {
+  const tiles: TileRef[] = [];
+  for (let level = 0, count = bundle + 1; Number.isInteger(count); level++, count /= TILE_WIDTH)
+    tiles.push({ level, index: count - 1 });
+  return tiles;
+}
+
 /** `tile/<L>/<N>[.p/<W>]`; width 256 names the full tile. */
 export function tilePath(level: number, index: number, width: number = TILE_WIDTH): string {
   return `tile/${level}/${indexPath(index)}${widthSuffix(width)}`;

@@ -6,6 +6,8 @@
  *   3. the consensus log, replayed through the same state machine from the birth or from a published snapshot, makes the same
  *      leaves, the image's state byte for byte, and reaches every tree that was cosigned.
  *
+ * A backup is verified in the same way, together with its documents.
+ *
  * Nothing is written into the directory: the databases are opened on a private copy, because RocksDB starts a log file
  * even when it opens for reading.
  */
@@ -31,9 +33,12 @@ import { verifyLedger, type LedgerReport } from './ledger-verification.js';
 import { TreeEdge } from '../audit/tree.js';
 import {
   asked,
+  Backup,
+  isBackup,
   openForInspection,
   StoreError,
   type DataDirectory,
+  type LedgerToRead,
   type StoreErrorCode,
 } from '../store/index.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
@@ -42,7 +47,7 @@ import { equalBytes, hexOf } from '../base/bytes.js';
 import { decode } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
+import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '../verify/genesis.js';
 import { leafHash } from '../verify/merkle.js';
 import {
   bodiesLeftOut,
@@ -53,6 +58,8 @@ import {
   type AuditFinding,
   type AuditReport,
 } from './audit-report.js';
+import { documentFindings } from './backup-audit.js';
+import type { ConsensusLog } from './consensus-log.js';
 import { CheckpointsAhead } from './checkpoints-ahead.js';
 import { HistoryCheck } from './history-check.js';
 import { KeptCheckpoints, type KeptCheckpoint } from './kept-checkpoints.js';
@@ -91,6 +98,8 @@ export interface DirectoryReport extends AuditReport {
 
 /** Not damage, but conditions under which nothing can be verified; the operator can remove them. */
 const cannotSay: readonly StoreErrorCode[] = [
+  'BACKUP_NOT_FOUND',
+  'BACKUP_NEWER_VERSION',
   'DIRECTORY_NEWER_VERSION',
   'DIRECTORY_OLDER_VERSION',
   'DIRECTORY_UNUSABLE',
@@ -112,6 +121,7 @@ export async function auditDirectory(
   progress: TellProgress = () => undefined,
 ): Promise<DirectoryReport> {
   requireDataDirectory(options.path);
+  if (isBackup(options.path)) return auditBackup(options, progress);
   const copy = mkdtempSync(join(tmpdir(), 'taa-audit-'));
   try {
     try {
@@ -130,11 +140,11 @@ export async function auditDirectory(
 /** @throws StoreError DIRECTORY_NOT_FOUND, DIRECTORY_UNUSABLE */
 export function requireDataDirectory(path: string): void {
   // Either file shows that it is, or was, a data directory.
-  if (isThere(join(path, 'VERSION')) || isThere(join(path, 'identity'))) return;
+  if (isThere(join(path, 'VERSION')) || isThere(join(path, 'identity')) || isBackup(path)) return;
   throw new StoreError(
     'DIRECTORY_NOT_FOUND',
     `${path} is not a data directory`,
-    'Name the directory that holds VERSION, identity, raft and ledger',
+    'Name the directory that holds VERSION, identity, raft and ledger, or one that taad backup wrote',
   );
 }
 
@@ -170,12 +180,61 @@ async function auditCopy(
     return unopened(storeFinding(error, copy, options.path));
   }
   try {
-    return await new DirectoryAudit(directory, options, progress).run();
+    return await new DirectoryAudit(auditedDirectory(directory), options, progress).run();
   } finally {
     // Nothing was written, so nothing is lost if a damaged database does not close cleanly.
     await directory.close().catch(() => undefined);
   }
 }
+
+async function auditBackup(options: DirectoryAuditOptions, progress: TellProgress): Promise<DirectoryReport> {
+  let backup: Backup;
+  try {
+    backup = await Backup.open(options.path);
+  } catch (error) {
+    return unopened(storeFinding(error, options.path, options.path));
+  }
+  return new DirectoryAudit(auditedBackup(backup), options, progress).run();
+}
+
+/** What a data directory and a backup have in common, and what only one of them has. */
+interface Audited {
+  /** `cluster` null: only the genesis says it. */
+  readonly about: { readonly cluster: string | null } & Record<'node' | 'incarnation' | 'engine', string>;
+  readonly genesis: Uint8Array;
+  readonly log: ConsensusLog;
+  readonly ledger: LedgerToRead;
+  /** Checks of all stored values, by where they lie. Each throws at the first damage. */
+  readonly seals: Readonly<Record<string, () => Promise<unknown>>>;
+  readonly witness: () => Promise<WitnessState | null>;
+  readonly documents: (genesis: Genesis) => Promise<readonly AuditFinding[]>;
+}
+
+const auditedDirectory = ({ identity, genesis, log, ledger, witness }: DataDirectory): Audited => ({
+  about: {
+    cluster: identity.clusterId,
+    node: identity.nodeId,
+    incarnation: hexOf(identity.incarnation),
+    engine: identity.engine,
+  },
+  genesis,
+  log,
+  ledger,
+  seals: { raft: () => log.verifyAll(), ledger: () => ledger.verifyAll() },
+  witness: () => asked((done) => witness.load(done)),
+  // A node fetches those that it lacks.
+  documents: () => Promise.resolve([]),
+});
+
+const auditedBackup = (backup: Backup): Audited => ({
+  about: { cluster: null, node: backup.head.node, incarnation: '', engine: 'backup' },
+  genesis: backup.genesis,
+  log: backup.log,
+  ledger: backup.ledger,
+  seals: {},
+  witness: () => Promise.resolve(null),
+  documents: (genesis) => documentFindings(backup, genesis),
+});
 
 /** How long after the last published checkpoint records may still come; more of them are suspicious. */
 const UNPUBLISHED_FOR = 600n * NS_PER_S;
@@ -221,7 +280,7 @@ function storeFinding(error: unknown, copy: string, path: string): AuditFinding 
 }
 
 class DirectoryAudit {
-  readonly #directory: DataDirectory;
+  readonly #directory: Audited;
   readonly #trusted: VerifiedGenesis | null;
   readonly #findings: AuditFinding[] = [];
   readonly #earlier: KeptCheckpoints;
@@ -234,11 +293,7 @@ class DirectoryAudit {
   /** Of the leaves so far, as long as a kept checkpoint lies ahead. */
   readonly #edge = new TreeEdge();
 
-  constructor(
-    directory: DataDirectory,
-    { path, genesis, earlier }: DirectoryAuditOptions,
-    progress: TellProgress,
-  ) {
+  constructor(directory: Audited, { path, genesis, earlier }: DirectoryAuditOptions, progress: TellProgress) {
     this.#progress = progress;
     this.#directory = directory;
     this.#trusted = genesis;
@@ -247,17 +302,14 @@ class DirectoryAudit {
   }
 
   async run(): Promise<DirectoryReport> {
-    const { identity, log, ledger } = this.#directory;
+    const { about: own, seals, ledger } = this.#directory;
     const genesis = this.#genesis();
     const about = {
-      cluster: identity.clusterId,
-      node: identity.nodeId,
-      incarnation: hexOf(identity.incarnation),
-      engine: identity.engine,
+      ...own,
+      cluster: own.cluster ?? genesis?.genesis.clusterId ?? '',
       genesis: genesis === null ? '' : hexOf(genesis.hash),
     };
-    await this.#attempt('raft', () => log.verifyAll());
-    await this.#attempt('ledger', () => ledger.verifyAll());
+    for (const [where, verify] of Object.entries(seals)) await this.#attempt(where, verify);
     if (genesis === null)
       return {
         ...unopened(gap('notLookedAt', 'records', 'without a genesis')),
@@ -265,9 +317,7 @@ class DirectoryAudit {
         directory: about,
       };
     const checks = new RecordChecks(genesis.genesis);
-    const witness = await this.#attempt('witness', () =>
-      asked<WitnessState | null>((done) => this.#directory.witness.load(done)),
-    );
+    const witness = await this.#attempt('witness', this.#directory.witness);
     await this.#lookAtOrigin();
     const report = await this.#ledger(checks, witness ?? null);
     const image = await this.#attempt('image', () =>
@@ -275,6 +325,7 @@ class DirectoryAudit {
     );
     const replayed = await this.#replay(genesis, checks, report, witness ?? null, image ?? null);
     await this.#bodies(checks, replayed);
+    for (const finding of await this.#directory.documents(genesis.genesis)) this.#find(finding);
     const head = replayed?.head ?? report.head;
     this.#comparePublished(report.published, checks.counts.period?.to ?? null);
     this.#compareEarlier(checks, head.size);
@@ -307,7 +358,8 @@ class DirectoryAudit {
   #genesis(): VerifiedGenesis | null {
     try {
       const own = verifyGenesis(this.#directory.genesis, nodeVerifier);
-      if (own.genesis.clusterId !== this.#directory.identity.clusterId) {
+      const { cluster } = this.#directory.about;
+      if (cluster !== null && own.genesis.clusterId !== cluster) {
         this.#find(damage('genesisMismatch', 'identity', 'it names another cluster than the genesis'));
       }
       if (this.#trusted !== null && !equalBytes(own.hash, this.#trusted.hash)) {

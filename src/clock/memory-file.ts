@@ -9,9 +9,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { writeFileAtomically } from '../files/atomic-file.js';
+import { dirname } from 'node:path';
+import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import { bytesOf } from '../base/bytes.js';
 import { decodeMemory, encodeMemory, freshMemory, type ClockMemory } from './core/memory.js';
 import { readClocksource } from './host-probes.js';
@@ -128,6 +129,13 @@ export function loadMemory(
 export function memoryText(memory: ClockMemory, identity: OscillatorIdentity): string {
   const body = `{"version":${VERSION},"host":${JSON.stringify(identity.host)},"clocksource":${JSON.stringify(identity.clocksource)},"memory":${encodeMemory(memory)}}`;
   return `${body}\n${digest(body)}\n`;
+}
+
+/** That of a first start, for a node that begins with a log. One that is there stays. */
+export async function beginMemory(path: string): Promise<void> {
+  if (existsSync(path)) return;
+  await makeDirectory(dirname(path));
+  await writeFileAtomically(path, bytesOf(memoryText(freshMemory, readOscillatorIdentity())));
 }
 
 /** Writes one memory at a time. Of those that wait meanwhile, only the newest is written. */

@@ -159,7 +159,7 @@ function checkIdentity(
 // ---------------------------------------------------------------------------------------------------------- creating
 
 /** What an operator may have put there before the first start, and the lock of a start that ended before it wrote VERSION. */
-const MAY_BE_THERE = new Set(['keys', 'spool', 'clock', 'lost+found', 'lock']);
+export const MAY_BE_THERE: ReadonlySet<string> = new Set(['keys', 'spool', 'clock', 'lost+found', 'lock']);
 
 async function create(
   layout: DirectoryLayout,

@@ -1,8 +1,12 @@
 /** Who may work on a data directory: its owner's account, and one process at a time. */
 
-import { stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeDirectory } from '../files/atomic-file.js';
 import { unusable, type DirectoryLayout } from './directory-files.js';
-import { StoreError } from './errors.js';
+import { engineAt } from './engine.js';
+import { codeOf, StoreError } from './errors.js';
+import { openKeyValueStore, type KeyValueStore } from './kv.js';
 
 /** Root could open the directory, but would leave files in it that the node's own account cannot read. */
 export async function requireOwn({ path, identity }: DirectoryLayout): Promise<void> {
@@ -39,5 +43,34 @@ export async function locking<T>(layout: DirectoryLayout, opening: Promise<T>): 
       'Stop the other node process first; two must never run on one data directory',
       error,
     );
+  }
+}
+
+/**
+ * Holds the lock of an empty database, which the system gives back however the process ends.
+ * @param busy what it means if another process has it @throws StoreError DIRECTORY_LOCKED
+ */
+export async function whileLocked<T>(location: string, busy: string, work: () => Promise<T>): Promise<T> {
+  await makeDirectory(location);
+  const lock = await lockAt(location).catch((error: unknown) => {
+    if (codeOf(error) !== 'STORAGE_LOCKED') throw error;
+    throw new StoreError('DIRECTORY_LOCKED', busy, 'Wait until that has ended', error);
+  });
+  try {
+    return await work();
+  } finally {
+    await lock.close();
+  }
+}
+
+async function lockAt(location: string): Promise<KeyValueStore> {
+  const open = async (): Promise<KeyValueStore> => openKeyValueStore(await engineAt('leveldb', location));
+  try {
+    return await open();
+  } catch (error) {
+    if (codeOf(error) !== 'STORAGE_OPEN_FAILED') throw error;
+    // A full disk, or a copy made meanwhile, has left half of a database. It holds nothing.
+    for (const name of await readdir(location)) if (name !== 'LOCK') await rm(join(location, name));
+    return open();
   }
 }

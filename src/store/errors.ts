@@ -40,6 +40,13 @@ export type StoreErrorCode =
   /** Not taken: it did not arrive as it was sent. */
   | 'DOCUMENT_DAMAGED'
   | 'DOCUMENTS_NO_ROOM'
+  | 'BACKUP_NOT_FOUND'
+  | 'BACKUP_DAMAGED'
+  | 'BACKUP_NEWER_VERSION'
+  /** The directory that is named for a backup is not one that it may be written to. */
+  | 'BACKUP_PLACE_UNFIT'
+  | 'BACKUP_NOT_WRITTEN'
+  | 'BACKUP_NO_ROOM'
   | 'GENESIS_REQUIRED'
   | 'GENESIS_MISMATCH';
 

@@ -15,3 +15,7 @@ export { asked } from './asked.js';
 export { endProcess, endsOfDamage } from './process-end.js';
 export { openScratch, type Scratch } from './scratch.js';
 export { historyIn, StretchFiles } from './stretch-files.js';
+export { Backup, isBackup, type LedgerToRead } from './backup-reader.js';
+export { BackupWriter } from './backup-writer.js';
+export { backupWorkIn, RunningNode } from './running-node.js';
+export { createRestored } from './restored-directory.js';

@@ -204,6 +204,7 @@ class Ledger implements OpenLedger {
     }
     if (index.length > 0) await this.#index.batch(await this.#numbered(index), false);
     if (image !== null) this.#image = image;
+    if (writes.oldCheckpoints === true) return;
     for (const { size, note } of writes.checkpoints) this.#checkpoints.add(size, note, performance.now());
   }
 

@@ -1,0 +1,90 @@
+/**
+ * Copies of a node's keys in its backup, made only when asked for: `keys/NODE/`, a key directory as `taad` and `taactl recovery sign` take
+ * it, under a passphrase of its own. Beside each key lies its public one, by which any later run finds a copy that has to be destroyed.
+ */
+
+import { createPrivateKey } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Authority } from '../authority/api.js';
+import { bytesOf, equalBytes } from '../base/bytes.js';
+import { syncDirectory } from '../files/atomic-file.js';
+import { fileKinds, readNamedFile } from '../files/named-file.js';
+import { openKey, protectKey } from '../pki/key-protection.js';
+import { readPassphrase } from '../pki/key-store.js';
+import { encodePem, pemContents } from '../pki/pem.js';
+import { spkiOf } from '../pki/signer.js';
+import { namesIn } from '../store/backup-files.js';
+import type { BackupWriter } from '../store/index.js';
+import { memberOf, type Membership } from '../verify/membership.js';
+import type { NodeConfig } from './config.js';
+import { openKeys } from './credentials.js';
+
+/** The log key last: a directory that has it is whole. */
+const KEYS = ['tls', 'issuing', 'log'] as const;
+
+/** Files by name, in the order in which they are to be written. */
+export type KeyCopies = ReadonlyMap<string, Uint8Array>;
+
+/** Each is opened again with the passphrase. @throws KeyFileError, KeyProtectionError, NamedFileError */
+export function encryptedKeys(config: NodeConfig, passphraseFile: string): KeyCopies {
+  const passphrase = readPassphrase(passphraseFile);
+  const keys = openKeys(config);
+  const files = new Map<string, Uint8Array>();
+  files.set('tls.crt', readNamedFile(config.keys.tlsCertificate, fileKinds.pem));
+  for (const name of KEYS) {
+    const pem = protectKey(createPrivateKey(keys.tlsKey(name)), passphrase);
+    const spki = spkiOf(openKey(pem, passphrase, `the copy of ${name}.key`));
+    if (!equalBytes(spki, keys.signer(name).spki)) throw new Error(`the copy of ${name}.key is another key`);
+    files.set(`${name}.pub`, bytesOf(encodePem('PUBLIC KEY', spki)));
+    files.set(`${name}.key`, bytesOf(pem));
+  }
+  return files;
+}
+
+export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCopies): Promise<void> {
+  for (const [name, bytes] of copies) await writer.write(`keys/${node}/${name}`, bytes);
+}
+
+/** Keys that were replaced or reported as stolen, and those of members that have left for good. @returns the files */
+export async function removeSpentKeys(writer: BackupWriter, authority: Authority): Promise<string[]> {
+  const { current, attested } = authority.membership();
+  const removed: string[] = [];
+  for (const node of await namesIn(join(writer.path, 'keys'))) {
+    // Until a change is attested, a recovery needs the members before it.
+    const hasLeft = attested && current.former.some(({ id }) => id === node);
+    for (const name of KEYS) {
+      const file = `keys/${node}/${name}`;
+      const pem = await writer.read(`${file}.pub`);
+      const [spki] = pemContents(Buffer.from(pem ?? []).toString('latin1'), 'PUBLIC KEY');
+      if (spki === undefined || !(hasLeft || authority.isSpent(spki))) continue;
+      for (const end of ['key', 'pub']) await rm(join(writer.path, `${file}.${end}`), { force: true });
+      await syncDirectory(join(writer.path, 'keys', node));
+      removed.push(`${file}.key`);
+    }
+  }
+  return removed;
+}
+
+/** Nodes whose log keys are in this backup. */
+export async function nodesWithKeys(path: string): Promise<readonly string[]> {
+  const nodes: string[] = [];
+  for (const node of await namesIn(join(path, 'keys')))
+    if ((await namesIn(join(path, 'keys', node))).includes('log.key')) nodes.push(node);
+  return nodes;
+}
+
+/** The warning for as long as the copies of log keys would not allow a recovery; null once they do. */
+export function tooFewCopies(membership: Membership, copied: readonly string[]): string | null {
+  const { quorum, distinctSites } = membership;
+  const voters = [...new Set(copied)].flatMap((node) => {
+    const member = memberOf(membership, node);
+    return member === undefined || member.kind === 'standby' ? [] : [member];
+  });
+  if (voters.length >= quorum && new Set(voters.map(({ site }) => site)).size >= distinctSites) return null;
+  const known = voters.length === 0 ? 'none' : `only that of ${voters.map(({ id }) => id).join(', ')}`;
+  return (
+    `if every site is lost, this backup can only be restored with the log keys of ${quorum} members at ${distinctSites} sites; ` +
+    `${known} is known to have an encrypted copy. At each site, run taad backup once with --keys-passphrase-file FILE`
+  );
+}

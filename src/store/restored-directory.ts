@@ -1,0 +1,98 @@
+/**
+ * A data directory that begins with contents: it is made in `restoring/` within its place, and moved up when it is whole, VERSION last.
+ * Until then no node starts there, and another attempt begins anew. It is another incarnation than any before it, and has promised nothing.
+ */
+
+import { rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
+import { namesIn } from './backup-files.js';
+import {
+  MAY_BE_THERE,
+  openDataDirectory,
+  type DataDirectory,
+  type OpenDirectoryOptions,
+} from './data-directory.js';
+import { layoutOf, unusable } from './directory-files.js';
+import { whileLocked } from './directory-lock.js';
+import { isDiskFull, StoreError } from './errors.js';
+
+const STAGE = 'restoring';
+const PARTS = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];
+
+/** @param fill makes durable what it writes @throws StoreError; then the place is as empty as it was */
+export async function createRestored(
+  options: OpenDirectoryOptions,
+  fill: (directory: DataDirectory) => Promise<void>,
+): Promise<void> {
+  const { path } = options;
+  try {
+    await makeDirectory(path);
+    await requireEmpty(path);
+    await whileLocked(layoutOf(path).lock, `${path} is in use by another process`, async () => {
+      // Another process may have made it since this one looked.
+      await requireEmpty(path);
+      await clear(path);
+      await build(options, fill).catch(async (error: unknown) => {
+        await clear(path);
+        throw error;
+      });
+      await moveUp(path);
+    });
+  } catch (error) {
+    if (isDiskFull(error))
+      throw new StoreError(
+        'BACKUP_NO_ROOM',
+        `the volume of ${path} is full`,
+        'Make room, and restore again',
+        error,
+      );
+    throw error instanceof Error && 'syscall' in error ? unusable(path, error) : error;
+  }
+}
+
+async function requireEmpty(path: string): Promise<void> {
+  const found = await namesIn(path);
+  const ofAttempt = found.includes(STAGE) ? [STAGE, ...PARTS] : [];
+  const foreign = found.filter((name) => !MAY_BE_THERE.has(name) && !ofAttempt.includes(name));
+  if (foreign.length > 0) {
+    throw new StoreError(
+      'DIRECTORY_NOT_EMPTY',
+      `${path} holds ${foreign.includes('VERSION') ? 'a data directory' : foreign.slice(0, 3).join(', ')}`,
+      'Nothing is overwritten, for it may be newer than the backup: stop the node, and move away what is there',
+    );
+  }
+  const { uid } = await stat(path);
+  if (uid !== (process.getuid?.() ?? uid) && uid !== 0)
+    throw unusable(path, new Error(`it belongs to user ${uid}; use sudo -u`));
+}
+
+/** The stage last: it says whose the rest is. */
+async function clear(path: string): Promise<void> {
+  for (const name of [...PARTS, STAGE]) await rm(join(path, name), { recursive: true, force: true });
+}
+
+async function build(
+  options: OpenDirectoryOptions,
+  fill: (directory: DataDirectory) => Promise<void>,
+): Promise<void> {
+  const directory = await openDataDirectory({ ...options, path: join(options.path, STAGE) });
+  await makeDirectory(directory.directory.documents);
+  try {
+    await fill(directory);
+  } catch (error) {
+    // After a failed write it may never close.
+    if (!isDiskFull(error)) await directory.close().catch(() => undefined);
+    throw error;
+  }
+  await directory.close();
+}
+
+async function moveUp(path: string): Promise<void> {
+  const move = (name: string): Promise<void> => rename(join(path, STAGE, name), join(path, name));
+  for (const name of PARTS) await move(name);
+  await syncDirectory(path);
+  await move('VERSION');
+  await syncDirectory(path);
+  await rm(join(path, STAGE), { recursive: true, force: true });
+}

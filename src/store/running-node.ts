@@ -1,0 +1,121 @@
+/**
+ * The data directory of a node, read by another process whether the node runs or not. The node is asked nothing and waits for nothing.
+ *
+ *   backup/lock/      one reader at a time
+ *   backup/ledger/    its private copy of the ledger, mostly links. What a killed reader left goes with the next
+ *   backup/made-…     backups that wait to be put on record (src/host/backup-records.ts)
+ */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { LogImage } from '../raft/storage.js';
+import { logIndex, type Entry } from '../raft/types.js';
+import { asked } from './asked.js';
+import { copyOfMoment } from './database-copy.js';
+import {
+  layoutOf,
+  ledgerDatabases,
+  readGenesis,
+  readIdentity,
+  readVersion,
+  type DirectoryIdentity,
+  type DirectoryLayout,
+} from './directory-files.js';
+import { requireOwn, whileLocked } from './directory-lock.js';
+import { StoreError } from './errors.js';
+import { openGuard } from './guard.js';
+import { withLedger } from './idle-ledger.js';
+import { journalEngine } from './journal/journal.js';
+import { within } from './kv.js';
+import type { OpenLedger } from './ledger-store.js';
+import { openRaftLog } from './raft-log.js';
+
+/** Payload bytes read at once. */
+const READ_BYTES = 1 << 20;
+
+export const backupWorkIn = (dataDirectory: string): string => join(dataDirectory, 'backup');
+
+export class RunningNode {
+  readonly directory: DirectoryLayout;
+  readonly identity: DirectoryIdentity;
+  readonly genesis: Uint8Array;
+
+  private constructor(directory: DirectoryLayout, identity: DirectoryIdentity, genesis: Uint8Array) {
+    this.directory = directory;
+    this.identity = identity;
+    this.genesis = genesis;
+  }
+
+  /** @throws StoreError */
+  static async reading<T>(path: string, work: (node: RunningNode) => Promise<T>): Promise<T> {
+    const layout = layoutOf(path);
+    if ((await readVersion(layout)) !== 'complete') {
+      throw new StoreError(
+        'DIRECTORY_NOT_FOUND',
+        `${path} is not a complete data directory`,
+        'Correct `dataDirectory` in the configuration; a node that has never run has nothing to keep',
+      );
+    }
+    const identity = await readIdentity(layout);
+    await requireOwn(layout);
+    const node = new RunningNode(layout, identity, await readGenesis(layout, identity));
+    const busy = `another backup of ${identity.nodeId} is being made`;
+    return whileLocked(join(backupWorkIn(path), 'lock'), busy, () => work(node));
+  }
+
+  /** The ledger as it is now. @throws StoreError; STORAGE_MOVED_ON passes */
+  async withLedger<T>(work: (ledger: OpenLedger) => Promise<T>): Promise<T> {
+    const location = join(backupWorkIn(this.directory.path), 'ledger');
+    const remove = (): Promise<void> => rm(location, { recursive: true, force: true });
+    const [tree, index] = ledgerDatabases(this.directory.ledger);
+    const [treeCopy, indexCopy] = ledgerDatabases(location);
+    await remove();
+    try {
+      // The index first: the tree is then the newer one, and has all that the image speaks of.
+      await copyOfMoment(index, indexCopy);
+      await copyOfMoment(tree, treeCopy);
+      // What goes wrong with the work is not to pass for damage of the ledger.
+      const { done } = await withLedger(
+        { location, engine: this.identity.engine, readOnly: false },
+        async (ledger) => {
+          const working = work(ledger);
+          await working.catch(() => undefined);
+          return { done: working };
+        },
+      );
+      return await done;
+    } finally {
+      await remove();
+    }
+  }
+
+  /** Those that the consensus log has now, committed or not. @throws StoreError; STORAGE_MOVED_ON passes */
+  async entriesAfter(index: number): Promise<readonly Entry[]> {
+    const { directory, identity } = this;
+    // Before the log, which then has all that the guard speaks of.
+    const guard = await openGuard(directory.guard, identity.incarnation, {
+      readOnly: true,
+      unreadable: () => undefined,
+    });
+    await guard.abandon();
+    return within(journalEngine(directory.raft), async (journal) => {
+      const log = await openRaftLog(journal, guard, { readOnly: true });
+      const { firstIndex, lastIndex } = await asked<LogImage>((done) => log.load(done));
+      if (firstIndex > index + 1) throw trimmed(firstIndex, index);
+      const entries: Entry[] = [];
+      while (index + entries.length < lastIndex) {
+        const from = logIndex(index + entries.length + 1);
+        const read = await asked<readonly Entry[]>((done) => log.read(from, lastIndex, READ_BYTES, done));
+        for (const entry of read) entries.push(entry);
+      }
+      return entries;
+    });
+  }
+}
+
+const trimmed = (firstIndex: number, index: number): StoreError =>
+  new StoreError(
+    'STORAGE_MOVED_ON',
+    `the log begins at entry ${firstIndex}, and the snapshot in the ledger is of entry ${index}`,
+    'Try again while the node runs',
+  );
