@@ -47,6 +47,41 @@ export class Picker {
   }
 }
 
+/** Recognises a map that is the one before it again, but for what its byte strings hold: that is much quicker than to pick from it. */
+export class Repetitions {
+  #last: Uint8Array = new Uint8Array(0);
+  /** Null until they are needed. */
+  #positions: readonly number[] | null = null;
+
+  /** @param bytes must not change afterwards @throws CborError */
+  isRepeatedBy(bytes: Uint8Array): boolean {
+    if (bytes.length === this.#last.length && this.#isLike(bytes)) return true;
+    this.#last = bytes;
+    this.#positions = null;
+    return false;
+  }
+
+  #isLike(bytes: Uint8Array): boolean {
+    const last = this.#last;
+    for (const at of (this.#positions ??= outsideByteStrings(last))) if (bytes[at] !== last[at]) return false;
+    return true;
+  }
+}
+
+/** Where the bytes of an encoded value are that do not belong to the contents of a byte string. */
+function outsideByteStrings(bytes: Uint8Array): readonly number[] {
+  const positions: number[] = [];
+  const place = new Place(bytes);
+  do {
+    const start = place.position;
+    const major = place.head();
+    if (major === MAJOR_TEXT) place.position += place.argument;
+    for (let at = start; at < Math.min(place.position, bytes.length); at++) positions.push(at);
+    if (major === MAJOR_BYTES) place.position += place.argument;
+  } while (place.position < bytes.length);
+  return positions;
+}
+
 /** Whether the key stands there: another one may have the same hash. */
 function isBefore(bytes: Uint8Array, end: number, key: string): boolean {
   const start = end - key.length;

@@ -73,21 +73,16 @@ export class TableReader {
 function columnIn(bytes: Uint8Array, at: number, width: number, rows: number): Column {
   const column = new BigInt64Array(rows);
   if (width === 0) return column;
-  const values = new DataView(column.buffer);
-  const top = at + (width - 1) * rows;
-  for (let row = 0; row < rows; row++) {
-    // In two halves: a BigInt for every byte would take ten times as long.
-    let [low, high] = [0, 0];
-    const sign = (bytes[top + row] as number) >= 0x80 ? 0xff : 0;
-    for (let plane = 7; plane >= 0; plane--) {
-      const byte = plane < width ? (bytes[at + plane * rows + row] as number) : sign;
-      if (plane > 3) high = (high << 8) | byte;
-      else low = (low << 8) | byte;
-    }
-    values.setInt32(8 * row, low, true);
-    values.setInt32(8 * row + 4, high, true);
+  // Byte by byte into its memory: a BigInt for every byte would take ten times as long.
+  const values = new Uint8Array(column.buffer);
+  for (let plane = 0; plane < 8; plane++) {
+    const from = at + Math.min(plane, width - 1) * rows;
+    const place = isLittleEndian ? plane : 7 - plane;
+    if (plane < width)
+      for (let row = 0; row < rows; row++) values[8 * row + place] = bytes[from + row] as number;
+    else for (let row = 0; row < rows; row++) values[8 * row + place] = -((bytes[from + row] as number) >> 7);
   }
-  return isLittleEndian ? column : column.map((_, row) => values.getBigInt64(8 * row, true));
+  return column;
 }
 
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;

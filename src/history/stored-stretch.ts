@@ -2,6 +2,7 @@
 
 import type { AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
+import { decodeClockSums, type ClockSum } from './clock-sums.js';
 import { decodeContents, type Contents } from './stretch-contents.js';
 import type { Period, Stretch } from './stretch.js';
 import { decodeSubjects, matching } from './subject-list.js';
@@ -10,7 +11,8 @@ import type { RecordFilter } from './subject.js';
 /** The parts before those of the devices. */
 const CONTENTS = 0;
 const SUBJECTS = 1;
-const DEVICES = 2;
+const CLOCKS = 2;
+const DEVICES = 3;
 
 /** Reads one part of what `GrowingStretch.encode` made. */
 export type ReadPart = (part: number) => Uint8Array;
@@ -46,5 +48,9 @@ export class StoredStretch implements Stretch {
 
   leavesAbout(filter: RecordFilter): readonly number[] {
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
+  }
+
+  clocks(): readonly ClockSum[] {
+    return decodeClockSums(this.#read(CLOCKS));
   }
 }

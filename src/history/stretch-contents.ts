@@ -17,7 +17,7 @@ export interface Contents extends InCommon {
   readonly devices: readonly string[];
 }
 
-const VERSION = 1;
+const VERSION = 2;
 
 export const encodeContents = ({ terms, measured, ...contents }: Contents): Uint8Array =>
   encode({

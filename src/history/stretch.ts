@@ -3,12 +3,13 @@
  * every node, and can be made again at any time.
  */
 
-import { Picker } from '../base/cbor-pick.js';
+import { Picker, Repetitions } from '../base/cbor-pick.js';
 import { leafHash } from '../verify/merkle.js';
 import { auditKeys, factIn, instantOf, type AuditFact } from './audit-row.js';
 import { AuditTables } from './audit-table.js';
+import { ClockSums, comparisonIn, comparisonKeys, encodeClockSums, type ClockSum } from './clock-sums.js';
 import { encodeContents } from './stretch-contents.js';
-import { subjectKeys, subjectOf, type RecordFilter } from './subject.js';
+import { subjectKeys, subjectOf, type RecordFilter, type Subject } from './subject.js';
 import { encodeSubjects, matching, SubjectList } from './subject-list.js';
 
 /** Leaves of a whole one: some minutes of a busy cluster, some days of a quiet one. */
@@ -25,6 +26,7 @@ export interface Stretch {
   auditsOf(device: string): readonly AuditFact[];
   /** The leaves of the records that are meant, ascending. */
   leavesAbout(filter: RecordFilter): readonly number[];
+  clocks(): readonly ClockSum[];
 }
 
 /** Both instants belong to it. */
@@ -35,12 +37,16 @@ export interface Period {
 
 const subjects = new Picker(subjectKeys);
 const audits = new Picker(auditKeys);
+const comparisons = new Picker(comparisonKeys);
 
 /** One that is being read. */
 export class GrowingStretch implements Stretch {
   readonly first: number;
   readonly #audits = new Map<string, AuditFact[]>();
   readonly #subjects = new SubjectList();
+  readonly #clocks = new ClockSums();
+  readonly #repetitions = new Repetitions();
+  #subject: Subject | null = null;
   #measured: Period | null = null;
   #last: Uint8Array = new Uint8Array(0);
 
@@ -61,11 +67,13 @@ export class GrowingStretch implements Stretch {
     return leafHash(this.#last);
   }
 
-  /** @throws CborError for a record of an audit that cannot be read */
+  /** @throws CborError for a record of an audit or a comparison that cannot be read */
   add(leaf: Uint8Array): void {
-    const subject = subjectOf(subjects.pick(leaf));
-    // Most records of a busy laboratory are about no device, and one look is enough.
+    // Most records of a busy laboratory are like the one before them and about no device: one look is enough.
+    if (!this.#repetitions.isRepeatedBy(leaf)) this.#subject = null;
+    const subject = (this.#subject ??= subjectOf(subjects.pick(leaf)));
     const fact = subject.device === '' ? null : factIn(this.end, audits.pick(leaf));
+    if (subject.type === 'clockComparison') this.#clocks.add(comparisonIn(this.end, comparisons.pick(leaf)));
     this.#subjects.add(subject);
     this.#last = leaf;
     if (fact === null) return;
@@ -84,7 +92,11 @@ export class GrowingStretch implements Stretch {
     return matching(this.#subjects, filter).map((record) => this.first + record);
   }
 
-  /** Its contents, its subjects, and the audits of each device: what src/store keeps as the parts of one file. */
+  clocks(): readonly ClockSum[] {
+    return this.#clocks.all;
+  }
+
+  /** Its contents, subjects and clocks, and the audits of each device: what src/store keeps as the parts of one file. */
   encode(): readonly Uint8Array[] {
     const tables = new AuditTables();
     const audits = [...this.#audits.values()].map((facts) => tables.encode(facts));
@@ -96,7 +108,7 @@ export class GrowingStretch implements Stretch {
       devices: [...this.#audits.keys()],
       ...tables.inCommon,
     });
-    return [contents, encodeSubjects(this.#subjects), ...audits];
+    return [contents, encodeSubjects(this.#subjects), encodeClockSums(this.clocks()), ...audits];
   }
 }
 

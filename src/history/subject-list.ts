@@ -15,13 +15,19 @@ export class SubjectList implements SubjectsOfRecords {
   readonly subjects: Subject[] = [];
   readonly places: number[] = [];
   readonly #known = new Map<string, number>();
+  #last: { readonly subject: Subject; readonly place: number } | null = null;
 
   add(subject: Subject): void {
+    if (this.#last?.subject !== subject) this.#last = { subject, place: this.#placeOf(subject) };
+    this.places.push(this.#last.place);
+  }
+
+  #placeOf(subject: Subject): number {
     const { type, node, device, people } = subject;
     const key = `${type}\n${node}\n${device}\n${people.length === 0 ? '' : people.join('\n')}`;
     const known = this.#known.get(key) ?? this.subjects.push(subject) - 1;
     this.#known.set(key, known);
-    this.places.push(known);
+    return known;
   }
 }
 

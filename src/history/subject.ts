@@ -15,6 +15,8 @@ export interface Subject {
 /** What is absent matches everything. */
 export interface RecordFilter {
   readonly type?: string | undefined;
+  /** Any of these. */
+  readonly types?: readonly string[] | undefined;
   readonly node?: string | undefined;
   readonly device?: string | undefined;
   readonly person?: string | undefined;
@@ -48,8 +50,9 @@ function personBehind(identity: string): string {
   return role === 'client' || role === 'node' ? '' : name;
 }
 
-export const isAbout = (subject: Subject, { type, node, device, person }: RecordFilter): boolean =>
+export const isAbout = (subject: Subject, { type, types, node, device, person }: RecordFilter): boolean =>
   (type === undefined || subject.type === type) &&
+  (types === undefined || types.includes(subject.type)) &&
   (node === undefined || subject.node === node) &&
   (device === undefined || subject.device === device) &&
   (person === undefined || subject.people.includes(person));

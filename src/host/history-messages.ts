@@ -1,13 +1,19 @@
 /** The messages between a node and the thread that keeps its history. */
 
+import type { ClockSum } from '../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../history/past-audits.js';
+import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
 
 export type HistoryQuestion =
   | { readonly kind: 'audits'; readonly audits: AuditQuestion; readonly size: number }
   /** The same as rows, for this node itself. */
   | { readonly kind: 'rows'; readonly audits: AuditQuestion }
-  | { readonly kind: 'records'; readonly records: RecordQuestion };
+  | { readonly kind: 'records'; readonly records: RecordQuestion }
+  | { readonly kind: 'clocks'; readonly clocks: ClockQuestion };
+
+/** Null: something is missing, and is wanted first. Of audits: a ListAuditsResponse. */
+export type HistoryAnswer = Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | null;
 
 export type ToHistory =
   /** The wanted bundle: encoded, or as the ledger's database holds it. */
@@ -36,10 +42,5 @@ export interface Wanted {
 
 export type FromHistory =
   | Wanted
-  /** Null: something is missing, and is wanted first. Of audits: a ListAuditsResponse. */
-  | {
-      readonly kind: 'answer';
-      readonly id: number;
-      readonly answer: Uint8Array | AuditAnswer | RecordAnswer | null;
-    }
+  | { readonly kind: 'answer'; readonly id: number; readonly answer: HistoryAnswer }
   | { readonly kind: 'failed'; readonly id: number; readonly problem: string };

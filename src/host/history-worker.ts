@@ -6,6 +6,7 @@
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { auditsIn } from '../history/past-audits.js';
+import { clocksIn } from '../history/past-clocks.js';
 import { recordsIn } from '../history/past-records.js';
 import type { Stretch } from '../history/stretch.js';
 import { decodeBundle } from '../audit/tiles.js';
@@ -47,6 +48,8 @@ function answerOf(stretches: readonly Stretch[], question: HistoryQuestion) {
       return auditsIn(stretches, question.audits);
     case 'records':
       return recordsIn(stretches, question.records);
+    case 'clocks':
+      return clocksIn(stretches, question.clocks);
   }
 }
 

@@ -8,12 +8,20 @@ import { Worker } from 'node:worker_threads';
 import type { Ledger } from '../audit/ledger.js';
 import { encodeBundle, TILE_WIDTH } from '../audit/tiles.js';
 import { equalBytes } from '../base/bytes.js';
+import type { ClockSum } from '../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../history/past-audits.js';
+import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
 import type { Notifier } from '../node/environment.js';
 import { asked, type DataDirectory } from '../store/index.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { FromHistory, HistoryQuestion, ToHistory, Wanted } from './history-messages.js';
+import type {
+  FromHistory,
+  HistoryAnswer as Answer,
+  HistoryQuestion,
+  ToHistory,
+  Wanted,
+} from './history-messages.js';
 
 export interface NodeHistoryDeps {
   readonly directory: string;
@@ -36,8 +44,6 @@ const RETRY_MS = 60_000;
 const MISSING_MS = 1_000;
 /** What has not become a file yet, of the whole log at most 65,535 leaves, and one answer. */
 const HEAP_MIB = 256;
-
-type Answer = Uint8Array | AuditAnswer | RecordAnswer | null;
 
 export class NodeHistory {
   readonly #deps: NodeHistoryDeps;
@@ -74,6 +80,11 @@ export class NodeHistory {
   /** The same for this node itself. @throws RpcError */
   rows(question: AuditQuestion): Promise<AuditAnswer> {
     return this.#ask(() => ({ kind: 'rows', audits: question })) as Promise<AuditAnswer>;
+  }
+
+  /** @throws RpcError */
+  clocks(question: ClockQuestion): Promise<readonly ClockSum[]> {
+    return this.#ask(() => ({ kind: 'clocks', clocks: question })) as Promise<readonly ClockSum[]>;
   }
 
   /** @param end of the log if it is null @throws RpcError */

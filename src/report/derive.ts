@@ -1,15 +1,15 @@
 /** Derives reports from a log, wherever that is: in a node, in a copied directory, or at the other end of a connection. */
 
-import { Picker } from '../base/cbor-pick.js';
 import type { CborMap } from '../base/cbor.js';
 import { equalBytes } from '../base/bytes.js';
 import type { AuditRow } from '../history/audit-row.js';
+import type { ClockSum } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import { beginningOf, type Month } from '../time/month.js';
 import { integerOf, recordOf } from '../verify/audit-records.js';
 import { leafHash } from '../verify/merkle.js';
 import { Circumstances, circumstantialTypes, type EarlierReport } from './core/circumstances.js';
-import { ClockMonth, comparisonKeys } from './core/clock-month.js';
+import { clocksOfMonth } from './core/clock-month.js';
 import {
   contentHash,
   encodeReport,
@@ -42,6 +42,8 @@ export interface ReportLog {
    * their ends as far as the log tells them.
    */
   readonly audits: (devices: readonly string[], window: Span, take: (row: AuditRow) => void) => Promise<void>;
+  /** The comparisons of the clocks that were recorded in a time which is over in this log, and perhaps others. */
+  readonly clocks: (period: Span) => Promise<readonly ClockSum[]>;
 }
 
 export interface DerivedReport {
@@ -57,8 +59,6 @@ export interface DerivedReport {
 export const saysNothingNew = ({ says, earlier }: DerivedReport): boolean =>
   earlier !== null && equalBytes(says, earlier.says);
 
-const comparison = new Picker(comparisonKeys);
-
 /** Derives reports on one month after the other. What they have in common is read once. */
 export class ReportDeriver {
   #circumstances: { readonly of: Circumstances; read: number } | null = null;
@@ -71,12 +71,12 @@ export class ReportDeriver {
   ): Promise<DerivedReport | NoReport> {
     const circumstances = await this.#circumstancesOf(log, month);
     const period = await periodOf(log, month);
-    if (period === null) return 'NO_TIME';
+    const last = await log.leaf(log.size - 1);
+    const named = { size: log.size, last: leafHash(last), time: timeOf(recordOf(last) ?? new Map()) };
+    if (period === null || named.time < period.to) return 'NO_TIME';
     const reading = new MonthReading(circumstances, subscriber, period);
     if (reading.devices.length === 0) return 'NO_DEVICES';
     await log.audits(reading.devices, reading.window, (row) => reading.add(upTo(log.size, row)));
-    const last = await log.leaf(log.size - 1);
-    const named = { size: log.size, last: leafHash(last), time: timeOf(recordOf(last) ?? new Map()) };
     const report = reading.report(named, await this.#clocksOf(log, circumstances, period));
     const file = encodeReport(report);
     return {
@@ -111,22 +111,8 @@ export class ReportDeriver {
   ): Promise<readonly ClockReport[]> {
     const { month } = circumstances;
     if (this.#clocks?.month === month) return this.#clocks.clocks;
-    const nodes = new Map<string, ClockMonth>();
-    let isOver = false;
-    for await (const { index, leaf } of log.records(['clockComparison'], { time: period.from })) {
-      const record = comparison.pick(leaf);
-      isOver = timeOf(record) >= period.to;
-      if (isOver) break;
-      const node = record.get('node') as string;
-      const clock = nodes.get(node) ?? new ClockMonth(period);
-      nodes.set(node, clock);
-      clock.add(index, record);
-    }
-    const clocks = [...nodes]
-      .map(([node, clock]) => clock.report(node, circumstances.siteOf(node)))
-      .filter(({ comparisons }) => comparisons > 0)
-      .sort((a, b) => compare(a.site, b.site) || compare(a.node, b.node));
-    this.#clocks = isOver ? { month, clocks } : null;
+    const clocks = clocksOfMonth(await log.clocks(period), period, (node) => circumstances.siteOf(node));
+    this.#clocks = { month, clocks };
     return clocks;
   }
 }
@@ -136,8 +122,6 @@ export const deriveReport = (
   log: ReportLog,
   name: { readonly subscriber: string; readonly month: Month },
 ): Promise<DerivedReport | NoReport> => new ReportDeriver().derive(log, name);
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 async function periodOf(log: ReportLog, month: Month): Promise<ReportContent['period'] | null> {
   const [begin, end] = [await boundaryOf(log, month), await boundaryOf(log, month + 1)];

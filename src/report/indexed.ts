@@ -1,7 +1,9 @@
 /** The log of a node as one from which reports are derived: its history finds the few records that count (src/history). */
 
 import { setImmediate as pause } from 'node:timers/promises';
+import type { ClockSum } from '../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../history/past-audits.js';
+import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
 import { firstAt, scannedLog, type ReadLeaves } from './scan.js';
@@ -9,6 +11,7 @@ import { firstAt, scannedLog, type ReadLeaves } from './scan.js';
 export interface Found {
   readonly rows: (question: AuditQuestion) => Promise<AuditAnswer>;
   readonly records: (question: RecordQuestion) => Promise<RecordAnswer>;
+  readonly clocks: (question: ClockQuestion) => Promise<readonly ClockSum[]>;
 }
 
 /** Rows that cross from the thread of the history at once: more would keep this one from its heartbeats. */
@@ -22,9 +25,12 @@ export function indexedLog(read: ReadLeaves, found: Found, size: number): Report
   const scanned = scannedLog(read, size);
   return {
     ...scanned,
-    records: (types, from) =>
-      // There are several a minute of each node: most of the log would be read for them in any case.
-      types.includes('clockComparison') ? scanned.records(types, from) : recordsFound(types, from),
+    records: recordsFound,
+    clocks: async ({ from, to }) =>
+      found.clocks({
+        start: await firstAt(scanned.leaf, from, size),
+        end: await firstAt(scanned.leaf, to, size),
+      }),
     audits: async (devices, window, take) => {
       const period = { from: window.from - HOUR, to: window.to + HOUR };
       for (const device of devices)
@@ -42,18 +48,14 @@ export function indexedLog(read: ReadLeaves, found: Found, size: number): Report
     from: Parameters<ReportLog['records']>[1],
   ): AsyncGenerator<PlacedLeaf> {
     const start = 'leaf' in from ? from.leaf : await firstAt(scanned.leaf, from.time, size);
-    const places: number[] = [];
-    for (const type of types)
-      for (let next: number | null = start; next !== null;) {
-        const page: RecordAnswer = await found.records({
-          ...{ filter: { type }, start: next, end: size, limit: POSITIONS, newest: false },
-        });
-        for (const place of page.leaves) places.push(place);
-        next = page.next;
+    for (let next: number | null = start; next !== null;) {
+      const question = { filter: { types }, start: next, end: size, limit: POSITIONS, newest: false };
+      const page: RecordAnswer = await found.records(question);
+      for (const index of page.leaves) {
+        yield { index, leaf: await scanned.leaf(index) };
+        await pause();
       }
-    for (const index of places.sort((a, b) => a - b)) {
-      yield { index, leaf: await scanned.leaf(index) };
-      await pause();
+      next = page.next;
     }
   }
 }

@@ -4,6 +4,7 @@ import { setImmediate as pause } from 'node:timers/promises';
 import { Picker } from '../base/cbor-pick.js';
 import type { CborMap } from '../base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
+import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import { integerOf } from '../verify/audit-records.js';
 import { AuditQueue } from './core/audit-queue.js';
@@ -15,6 +16,7 @@ export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint
 const PAGE = 64;
 
 const audit = new Picker(auditKeys);
+const comparison = new Picker(comparisonKeys);
 const typeIn = new Picker(['type']);
 const timeIn = new Picker(['time']);
 
@@ -44,6 +46,13 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
         if (fact !== null) queue.add(fact);
       }
       for (const queue of queues.values()) queue.finish();
+    },
+    clocks: async ({ from, to }) => {
+      const sums = new ClockSums();
+      const [start, end] = [await firstAt(leaf, from, size), await firstAt(leaf, to, size)];
+      for await (const found of leavesOf(read, start, end, new Set(['clockComparison'])))
+        sums.add(comparisonIn(found.index, comparison.pick(found.leaf)));
+      return sums.all;
     },
   };
 }

@@ -16,19 +16,22 @@ export class MessageWriter {
 
   /** As protobuf does, a zero is left out. The field's number is below 16, as everywhere here. */
   integer(field: number, value: number | bigint): this {
-    if (value == 0) return this;
+    if (value === 0 || value === 0n) return this;
     this.#key(field, wireType.varint);
-    if (typeof value === 'number' && value > 0 && value < 0x80) this.#bytes[this.#at++] = value;
-    else this.#varint(BigInt(value));
+    if (typeof value === 'number' && value >>> 0 === value) this.#varint(0, value);
+    else {
+      this.#integer.setBigInt64(0, typeof value === 'bigint' ? value : BigInt(value));
+      this.#varint(this.#integer.getUint32(0), this.#integer.getUint32(4));
+    }
     return this;
   }
 
   text(field: number, value: string): this {
     if (value === '') return this;
-    const bytes = this.#texts.get(value) ?? utf8.encode(value);
-    this.#texts.set(value, bytes);
+    let bytes = this.#texts.get(value);
+    if (bytes === undefined) this.#texts.set(value, (bytes = utf8.encode(value)));
     this.#key(field, wireType.bytes);
-    this.#varint(BigInt(bytes.length));
+    this.#varint(0, bytes.length);
     this.#room(bytes.length);
     this.#bytes.set(bytes, this.#at);
     this.#at += bytes.length;
@@ -65,15 +68,17 @@ export class MessageWriter {
   }
 
   /** In two halves: arithmetic on a BigInt for each byte would take ten times as long. */
-  #varint(value: bigint): void {
-    this.#integer.setBigInt64(0, value);
-    let high = this.#integer.getUint32(0);
-    let low = this.#integer.getUint32(4);
-    while (high > 0 || low > 0x7f) {
-      this.#bytes[this.#at++] = (low & 0x7f) | 0x80;
-      low = ((low >>> 7) | (high << 25)) >>> 0;
+  #varint(upper: number, lower: number): void {
+    const bytes = this.#bytes;
+    let at = this.#at;
+    let high = upper | 0;
+    let low = lower | 0;
+    while (high !== 0 || low >>> 7 !== 0) {
+      bytes[at++] = low | 0x80;
+      low = (low >>> 7) | (high << 25);
       high >>>= 7;
     }
-    this.#bytes[this.#at++] = low;
+    bytes[at] = low;
+    this.#at = at + 1;
   }
 }

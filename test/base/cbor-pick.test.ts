@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Picker } from '../../src/base/cbor-pick.js';
+import { Picker, Repetitions } from '../../src/base/cbor-pick.js';
 import { CborError, decode, encode, type CborInput, type CborMap } from '../../src/base/cbor.js';
 import { Random } from '../verify/random.js';
 
@@ -48,4 +48,18 @@ test('bytes that end too early are refused, whatever is wanted of them', (t) => 
   for (let length = 0; length < bytes.length; length++)
     t.throws(() => picker.pick(bytes.subarray(0, length)), { instanceOf: CborError });
   t.throws(() => picker.pick(encode('text')), { instanceOf: CborError });
+});
+
+test('a map repeats the one before it only if nothing but the contents of byte strings differs', (t) => {
+  const first = { data: Uint8Array.of(1, 2), list: [Uint8Array.of(3), 7], node: 'n1' };
+  const follows = (changes: object): boolean => {
+    const repetitions = new Repetitions();
+    t.false(repetitions.isRepeatedBy(encode(first)));
+    return repetitions.isRepeatedBy(encode({ ...first, ...changes }));
+  };
+  t.true(follows({ data: Uint8Array.of(8, 9), list: [Uint8Array.of(0), 7] }));
+  t.false(follows({ node: 'n2' }));
+  t.false(follows({ list: [Uint8Array.of(3), 8] }));
+  t.false(follows({ data: 'ab' }));
+  t.false(follows({ data: Uint8Array.of(1), list: [Uint8Array.of(2, 3), 7] }));
 });
