@@ -4,6 +4,7 @@
  */
 
 import { hexOf } from '../../base/bytes.js';
+import { csvOf as csvText } from '../../base/csv.js';
 import { beginningOf } from '../../time/month.js';
 import type { Extent, MonthlyReport, Results, Span } from '../core/format.js';
 import { msText, utcLabels } from './figures.js';
@@ -34,7 +35,6 @@ type Row = Readonly<Partial<Record<Column, string>>>;
 /** Values of `about`: the same in every language, because programs read them. */
 type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'clock' | 'clock-day';
 
-/** With a byte order mark, without which spreadsheets take Japanese for something else. */
 export function csvOf(
   report: MonthlyReport,
   hash: Uint8Array,
@@ -43,22 +43,10 @@ export function csvOf(
 ): string {
   const keys = Object.keys(columns) as Column[];
   const lines = rowsOf(report, names).map((row) =>
-    keys.map((key) => cell(key === 'report' ? hexOf(hash) : (row[key] ?? ''))),
+    keys.map((key) => (key === 'report' ? hexOf(hash) : (row[key] ?? ''))),
   );
-  const title = keys.map((key) => cell(columns[key][language]));
-  return `\ufeff${[title, ...lines].map((line) => `${line.join(',')}\r\n`).join('')}`;
+  return csvText([keys.map((key) => columns[key][language]), ...lines]);
 }
-
-const figure = /^[+-]?\d+(\.\d+)?$/;
-
-/** A spreadsheet takes what begins like this for a formula and runs it; an apostrophe makes it text. */
-const escaped = (text: string): string =>
-  /^[=+\-@\t\r]/.test(text) && !figure.test(text) ? `'${text}` : text;
-
-const cell = (text: string): string => {
-  const value = escaped(text);
-  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
-};
 
 function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
   const { devices, clocks, period } = report.content;

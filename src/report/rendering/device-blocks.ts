@@ -76,8 +76,8 @@ function listed(
 }
 
 const fromTo = ({ words }: Shown): readonly Column[] => [
-  { title: words.from, width: 23 },
-  { title: words.to, width: 23 },
+  { title: words.from, width: 22 },
+  { title: words.to, width: 22 },
 ];
 
 function failures(device: DeviceReport, shown: Shown): readonly Block[] {
@@ -85,8 +85,8 @@ function failures(device: DeviceReport, shown: Shown): readonly Block[] {
   const columns: readonly Column[] = [
     ...fromTo(shown),
     { title: words.count, width: 8, right: true },
-    { title: words.reason, width: 22 },
-    { title: words.range, width: 24, right: true },
+    { title: words.reason, width: 23 },
+    { title: words.range, width: 25, right: true },
   ];
   const rows = device.failures.map(({ from, to, count, result, reason, offset }) => [
     utc(from),
@@ -100,7 +100,7 @@ function failures(device: DeviceReport, shown: Shown): readonly Block[] {
 
 function gaps(device: DeviceReport, shown: Shown): readonly Block[] {
   const { words, utc } = shown;
-  const columns = [...fromTo(shown), { title: words.length, width: 54 }];
+  const columns = [...fromTo(shown), { title: words.length, width: 56 }];
   const rows = device.gaps.map(({ from, to }) => [utc(from), utc(to), lengthText(to - from, words)]);
   return listed(words.gaps, columns, rows, device.moreGaps, shown);
 }
@@ -110,7 +110,7 @@ function stops(device: DeviceReport, shown: Shown): readonly Block[] {
   const columns = [
     ...fromTo(shown),
     { title: words.order, width: 14, right: true },
-    { title: words.why, width: 40 },
+    { title: words.why, width: 42 },
   ];
   const rows = device.stops.map(({ from, to, order, reason }) => [
     utc(from),

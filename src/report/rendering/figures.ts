@@ -18,7 +18,7 @@ export function msText(ns: bigint): string {
 }
 
 export const rangeText = (extent: Extent | null, words: Words): string =>
-  extent === null ? words.noValue : `${msText(extent.lowest)} … ${msText(extent.highest)}`;
+  extent === null ? words.noValue : words.between(msText(extent.lowest), msText(extent.highest));
 
 /** `+0.4`: nanoseconds from picoseconds. */
 export function nsOfPs(ps: bigint): string {
@@ -62,12 +62,16 @@ export const posixText = (posix: bigint): string => readable(posix).slice(0, 16)
 
 const JST = 9n * 3_600n;
 
-/** The whole month: `2026-11-01 00:00:00 … 2026-11-30 23:59:59`, in UTC or in Japan Standard Time. */
-export function periodText({ month, content }: MonthlyReport, zone: 'utc' | 'jst'): string {
+/** The whole month: `2026-11-01 00:00:00 to 2026-11-30 23:59:59`, in UTC or in Japan Standard Time. */
+export function periodText({ month, content }: MonthlyReport, zone: 'utc' | 'jst', words: Words): string {
   const shift = zone === 'jst' ? JST : 0n;
   const { offsetFrom, offsetTo } = content.period;
   const last = readable(beginningOf(month + 1) - 1n + shift);
   const change = offsetTo - offsetFrom;
   const ending = change === 0 ? last : `${last.slice(0, 17)}${change > 0 ? '60' : '58'}`;
-  return `${readable(beginningOf(month) + shift)} … ${ending}`;
+  return words.between(readable(beginningOf(month) + shift), ending);
 }
+
+/** When its last record was made. Unit: ms since 1970. */
+export const madeAt = ({ log, content }: MonthlyReport): number =>
+  Number(log.time / 1_000_000n) - content.period.offsetTo * 1_000;

@@ -12,17 +12,18 @@ const escapes: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Control characters have no place on a page. */
+/** Control characters have no place on a page, and no name may be shown in another order than it is written. */
 export const escapeHtml = (text: string): string =>
   text
+    .replace(/[\u202a-\u202e]/g, '')
     .replace(/[^\P{Cc}\t\n]|[\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd')
     .replace(/[&<>"']/g, (char) => escapes[char] ?? char);
 
 const style = `
-@page { size: A4; margin: 18mm 16mm; }
+@page { size: A4; margin: 18mm 12mm; }
 * { box-sizing: border-box; }
 body { font-family: "BIZ UDPGothic", "Noto Sans JP", "Noto Sans CJK JP", "Yu Gothic", "Hiragino Sans", Meiryo, Arial, sans-serif;
-  font-size: 10pt; line-height: 1.55; color: ${colours.text}; background: #fff; max-width: 178mm; margin: 0 auto; padding: 8mm 4mm; }
+  font-size: 10pt; line-height: 1.55; color: ${colours.text}; background: #fff; max-width: 200mm; margin: 0 auto; padding: 8mm 4mm; }
 @media print { body { padding: 0; max-width: none; } }
 .head { display: flex; justify-content: space-between; align-items: flex-end; gap: 8mm; }
 .head p { margin: 0; }
@@ -38,11 +39,12 @@ p { margin: 0 0 2.5mm; white-space: pre-line; }
 .notice { border: 1px solid ${colours.failed}; border-left-width: 5px; padding: 2.5mm 4mm; }
 dl { display: grid; grid-template-columns: max-content 1fr; margin: 0 0 3mm; border-top: 1px solid ${colours.rule}; }
 dt, dd { margin: 0; padding: 1.1mm 3mm 1.1mm 0; border-bottom: 1px solid ${colours.rule}; }
+dd { white-space: pre-line; }
 dt { color: ${colours.quiet}; padding-right: 7mm; }
-table { border-collapse: collapse; width: 100%; table-layout: fixed; font-size: 9pt; font-variant-numeric: tabular-nums; margin-bottom: 3mm; }
+table { border-collapse: collapse; width: 100%; table-layout: fixed; font-size: 8.5pt; font-variant-numeric: tabular-nums; margin-bottom: 3mm; }
 thead { display: table-header-group; }
 th { text-align: left; font-weight: normal; color: ${colours.quiet}; background: ${colours.shade}; vertical-align: bottom; line-height: 1.3; }
-th, td { padding: 1.2mm 2mm; border-bottom: 1px solid ${colours.rule}; }
+th, td { padding: 1.2mm 1.5mm; border-bottom: 1px solid ${colours.rule}; }
 td { vertical-align: top; }
 tr { break-inside: avoid; }
 .right { text-align: right; }

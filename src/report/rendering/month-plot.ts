@@ -23,9 +23,11 @@ export interface MonthPlot {
 }
 
 const WIDTH = 500;
-const HEIGHT = 152;
+/** Without the legend. */
+const HEIGHT = 147;
+const LEGEND = 14;
 const LEFT = 46;
-const TOP = 8;
+const TOP = 12;
 const PLOT_WIDTH = WIDTH - LEFT - 6;
 const PLOT_HEIGHT = 104;
 const SMALL = 7.5;
@@ -74,7 +76,7 @@ export function monthPlot(plot: MonthPlot): Drawing {
   const scale = scaleOf(plot.values);
   return {
     width: WIDTH,
-    height: HEIGHT,
+    height: HEIGHT + (plot.legend.length === 0 ? 0 : LEGEND),
     title: plot.title,
     shapes: [
       ...spans(plot.gaps, plot.period, colours.gap),
@@ -97,7 +99,7 @@ function spans(of: readonly Span[], period: Span, fill: string): readonly Shape[
 }
 
 function valueAxis(scale: Scale): readonly Shape[] {
-  const shapes: Shape[] = [text([LEFT - 6, TOP + PLOT_HEIGHT + 12], 'ms', 'end')];
+  const shapes: Shape[] = [text([0, TOP + PLOT_HEIGHT / 2 + 2.6], 'ms', 'start')];
   const decimals = Math.max(0, -Math.floor(Math.log10(scale.step) + 1e-9));
   const count = Math.round((scale.high - scale.low) / scale.step);
   for (let i = 0; i <= count; i++) {
@@ -119,38 +121,33 @@ const middleOf = (day: number, days: number): number => LEFT + ((day - 0.5) / da
 function dayAxis({ days, dayName }: MonthPlot): readonly Shape[] {
   const shown = [1, 5, 10, 15, 20, 25, days];
   const y = TOP + PLOT_HEIGHT + 12;
-  return shown.map((day) =>
-    text(
-      [middleOf(day, days), y],
-      day === days ? `${day} ${dayName}` : day.toString(),
-      day === days ? 'end' : 'middle',
-    ),
-  );
+  return [
+    ...shown.map((day) => text([middleOf(day, days), y], day.toString())),
+    text([LEFT + PLOT_WIDTH / 2, y + 11], dayName),
+  ];
 }
 
 function dayShapes({ day, offset, failed }: DayValue, days: number, scale: Scale): readonly Shape[] {
   const x = middleOf(day, days);
   const width = Math.min(6, (PLOT_WIDTH / days) * 0.45);
   const mark: Shape[] = failed
-    ? [{ kind: 'dot', at: [x, TOP + 5], radius: 2.6, ink: { fill: colours.failed } }]
+    ? [{ kind: 'dot', at: [x, TOP - 6], radius: 2.6, ink: { fill: colours.failed } }]
     : [];
   if (offset === null) return mark;
   const top = yOf(Number(offset.highest) / 1e6, scale);
   const bottom = yOf(Number(offset.lowest) / 1e6, scale);
+  const mean = Number(offset.mean) / 1e6;
+  const dot: Shape = { kind: 'dot', at: [x, yOf(mean, scale)], radius: 1.5, ink: { fill: colours.accent } };
   return [
     box([x - width / 2, top], width, Math.max(0.8, bottom - top), { fill: colours.range }),
-    {
-      kind: 'dot',
-      at: [x, yOf(Number(offset.mean) / 1e6, scale)],
-      radius: 1.5,
-      ink: { fill: colours.accent },
-    },
+    // At the edge it would stand for a value that it does not have.
+    ...(mean < scale.low || mean > scale.high ? [] : [dot]),
     ...mark,
   ];
 }
 
 function legendShapes(legend: MonthPlot['legend']): readonly Shape[] {
-  const y = HEIGHT - 8;
+  const y = HEIGHT + LEGEND - 6;
   const apart = PLOT_WIDTH / 3;
   return legend.flatMap(([shape, content], i): readonly Shape[] => {
     const x = LEFT + i * apart;

@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/bytes.js';
 import { formatMonth, daysOf } from '../../time/month.js';
 import { formatNs } from '../../time/length-text.js';
-import type { MonthlyReport, Standard } from '../core/format.js';
+import type { MonthlyReport, Results, Standard } from '../core/format.js';
 import { deviceBlocks, hasIncident } from './device-blocks.js';
 import {
   countText,
@@ -57,8 +57,8 @@ export function reportPage(
       ...clocks(shown),
       ...later(shown),
       ...notes(shown),
-      ...details(shown),
       ...about(shown),
+      ...details(shown),
     ],
     foot: `${number}   SHA-256 ${hexOf(hash)}`,
     pageNumber: words.page,
@@ -95,8 +95,8 @@ function summary(shown: Shown): readonly Block[] {
     {
       kind: 'facts',
       rows: [
-        [words.period, periodText(report, 'utc')],
-        ['', `${words.inJst}: ${periodText(report, 'jst')}`],
+        [words.period, periodText(report, 'utc', words)],
+        ['', `${words.inJst}: ${periodText(report, 'jst', words)}`],
         ...(leap === 0 ? [] : [['', words.leapSecond(leap > 0)] as const]),
         ...standardRows(content.standards, words.standard, shown),
         [words.anomalies, words.anomaliesOf(content.anomalies)],
@@ -114,24 +114,27 @@ function results({ report, names, words }: Shown): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.device, width: 25 },
-        { title: words.certified, width: 12, right: true },
-        { title: words.failed, width: 10, right: true },
-        { title: words.undecided, width: 12, right: true },
-        { title: words.range, width: 24, right: true },
-        { title: words.uncovered, width: 17, right: true },
+        { title: words.device, width: 24 },
+        { title: words.certified, width: 13, right: true },
+        { title: words.failed, width: 11, right: true },
+        { title: words.undecided, width: 10, right: true },
+        { title: words.range, width: 27, right: true },
+        { title: words.uncoveredShort, width: 15, right: true },
       ],
       rows: devices.map(({ device, audits, offset, uncovered }) => [
         nameOf(names, device),
         countText(audits.certified),
         countText(audits.failed),
-        countText(audits.inconclusive + audits.voided + audits.waiting),
+        countText(othersOf(audits)),
         rangeText(offset, words),
         uncovered === 0n ? words.none : lengthText(uncovered, words),
       ]),
     },
+    ...(devices.some(({ audits }) => othersOf(audits) > 0) ? [paragraph(words.undecidedText)] : []),
   ];
 }
+
+const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconclusive + voided + waiting;
 
 function clocks({ report, words }: Shown): readonly Block[] {
   const { content, month } = report;
@@ -143,13 +146,13 @@ function clocks({ report, words }: Shown): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.site, width: 14 },
-        { title: words.clock, width: 14 },
-        { title: words.comparisons, width: 13, right: true },
-        { title: words.mean, width: 12, right: true },
-        { title: words.taaRange, width: 23, right: true },
-        { title: words.bound, width: 13, right: true },
-        { title: words.exceeded, width: 13, right: true },
+        { title: words.site, width: 12 },
+        { title: words.clock, width: 12 },
+        { title: words.comparisons, width: 12, right: true },
+        { title: words.mean, width: 13, right: true },
+        { title: words.taaRange, width: 25, right: true },
+        { title: words.bound, width: 16, right: true },
+        { title: words.exceeded, width: 11, right: true },
       ],
       rows: content.clocks.map(({ site, node, comparisons, offset, bound, exceeded }) => [
         site,
@@ -184,13 +187,13 @@ function later({ report, words }: Shown): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.what, width: 52 },
-        { title: words.when, width: 30 },
-        { title: words.value, width: 18, right: true },
+        { title: words.what, width: 46 },
+        { title: words.when, width: 39 },
+        { title: words.value, width: 15, right: true },
       ],
       rows: corrections.map(({ what, number, node, from, to, value, uncertainty }) => [
         what === 'circularT' ? words.circularT(number.toString()) : words.commonView(node),
-        from === to ? posixText(from) : `${posixText(from)} … ${posixText(to)}`,
+        from === to ? posixText(from) : words.between(posixText(from), posixText(to)),
         `${nsOfPs(value)}${uncertainty === null ? '' : ` ± ${nsOfPs(uncertainty).replace('+', '')}`}`,
       ]),
     },
@@ -204,22 +207,34 @@ function notes({ report, names, words }: Shown): readonly Block[] {
 
 function details(shown: Shown): readonly Block[] {
   const { devices } = shown.report.content;
-  const detailed = devices.length <= MAX_DETAILED ? devices : devices.filter(hasIncident);
-  return detailed.slice(0, MAX_DETAILED).flatMap((device) => deviceBlocks(device, shown));
+  const detailed = (devices.length <= MAX_DETAILED ? devices : devices.filter(hasIncident)).slice(
+    0,
+    MAX_DETAILED,
+  );
+  const others = devices.length - detailed.length;
+  return [
+    ...(others === 0 ? [] : [paragraph(shown.words.notDetailed(countText(others)))]),
+    ...detailed.flatMap((device) => deviceBlocks(device, shown)),
+  ];
 }
 
+/** A hash is wider than a line. */
+const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${hexOf(hash.subarray(16))}`;
+
 function about({ report, hash, words }: Shown): readonly Block[] {
-  const { replaces, log, subscriber, month } = report;
-  const command = `taactl report verify ${subscriber} ${formatMonth(month)}`;
+  const { replaces, log, subscriber, month, number } = report;
+  const command = `taactl report verify ${subscriber} ${formatMonth(month)} --number ${number}`;
   return [
     part(words.about),
-    paragraph(words.aboutText(command)),
+    paragraph(words.aboutText),
     {
       kind: 'facts',
       rows: [
-        [words.hash, hexOf(hash)],
-        ...(replaces === null ? [] : [[words.replaces, hexOf(replaces.hash)] as const]),
-        [words.log, words.logIs(countText(log.size), hexOf(log.last))],
+        [words.hash, halves(hash)],
+        ...(replaces === null ? [] : [[words.replaces, halves(replaces.hash)] as const]),
+        [words.log, words.logIs(countText(log.size))],
+        [words.lastRecord, halves(log.last)],
+        [words.command, command],
       ],
     },
   ];
