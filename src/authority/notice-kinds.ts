@@ -66,8 +66,12 @@ export interface NoticeFacts {
   /** Another time of recovery is expected. */
   readonly incidentChanged: { readonly incident: string; readonly expected?: TaiNs | undefined };
   readonly incidentClosed: { readonly incident: string; readonly since: TaiNs; readonly until: TaiNs };
-  /** The report of a month, YYYY-MM. `correction` counts those that replace an earlier one, from 1. */
-  readonly reportMade: { readonly month: string; readonly correction?: number | undefined };
+  /** The report of a month, YYYY-MM, and its number. `correction` counts those that replace an earlier one, from 1. */
+  readonly reportMade: {
+    readonly month: string;
+    readonly number: number;
+    readonly correction?: number | undefined;
+  };
   /** A key of the subscriber's device, or of a node of the TAA, may be in somebody else's hands. */
   readonly keyCompromised: {
     readonly device?: string | undefined;

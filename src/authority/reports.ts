@@ -155,7 +155,7 @@ function othersThan({ state }: Turn, maker: string): readonly string[] {
 }
 
 function tellOf(turn: Turn, { subscriber, month, number }: ReportOnRecord, leaf: LeafIndex): void {
-  const facts = { month: formatMonth(month), number };
+  const facts = { month: formatMonth(month), number, correction: number > 1 ? number - 1 : undefined };
   tell(turn, { kind: 'reportMade', leaf, subscribers: [subscriber], facts });
 }
 

@@ -116,6 +116,9 @@ export class MonthlyReports {
         `${report.node} reported other bytes for ${subscriber} on ${formatMonth(month)} than this node derives from its log: ` +
         'compare them with taactl report verify, and find out which node is wrong';
       options.environment.notifier.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
+    } else if (typeof found !== 'string') {
+      // The site that made it may be lost before anybody has fetched the file.
+      await this.#keep(found);
     }
     return new Promise((resolve) => testimony.reportDerived({ subscriber, month, number, hash }, resolve));
   }

@@ -46,10 +46,7 @@ export function valuesOf(
   behind: CborMap | null,
   reader: Reader,
 ): Values {
-  const values: Record<string, string> = {
-    number: String(leaf),
-    at: instantText(time, reader.leapTable),
-  };
+  const values: Record<string, string> = { at: instantText(time, reader.leapTable) };
   for (const [name, value] of facts) {
     const text = textOf(name, value, reader);
     if (text !== null) values[name] = text;
@@ -58,7 +55,8 @@ export function valuesOf(
   if (changes !== '') values['changes'] = changes;
   const reason = behind?.get('reason');
   if (typeof reason === 'string' && reason.trim() !== '') values['reason'] = oneLine(reason);
-  return values;
+  // A report has a number as well; the one in a text is always that of the notice.
+  return { ...values, number: String(leaf) };
 }
 
 /** The same for programs: plain values, instants as UTC. */

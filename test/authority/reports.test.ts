@@ -5,6 +5,7 @@ import { beginningOf, parseMonth } from '../../src/time/month.js';
 import { taiNs } from '../../src/time/types.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { concat } from '../../src/base/bytes.js';
+import type { CborMap } from '../../src/base/cbor.js';
 import { hex, text } from '../verify/random.js';
 import { Cluster, S, START, genesisOf, keysOf, registration, type Step } from './cluster.js';
 
@@ -72,7 +73,8 @@ test('a correction has the next number and names the report that it replaces', (
   const second = report(cluster, 'n2', { number: 2, says: 'two' });
   t.is(second.records[0]?.get('replaces'), first.leaf);
   t.is(derived(cluster, 'n1', 'one').reason, 'REPORT_UNKNOWN');
-  t.true(derived(cluster, 'n1', 'two', 2).accepted);
+  const [, notice] = derived(cluster, 'n1', 'two', 2).records;
+  t.like(Object.fromEntries(notice?.get('facts') as CborMap), { number: 2, correction: 1 }, 'told as one');
 });
 
 test('a disputed report is confirmed by a third node, or made again by somebody else', (t) => {
