@@ -3,6 +3,7 @@
 import { taiNs, NS_PER_S } from '../time/types.js';
 import { compareKeys } from '../base/cbor.js';
 import { accept, type CommandOutcome } from './refusals.js';
+import { recordLapsed } from './lapsed-notices.js';
 import { lapseNotices } from './outbox.js';
 import { forgetExpired } from './signed-orders.js';
 import { MAX_DENIALS } from './state.js';
@@ -53,6 +54,6 @@ export function closeMinute(turn: Turn): void {
   state.minute = minute;
   forgetExpired(state.statements, time);
   if (state.people.waiting.size > 0) lapseWaiting(turn);
-  lapseNotices(state.outbox, time);
+  recordLapsed(turn, lapseNotices(state.outbox, time));
   lookAfterTroubles(turn);
 }

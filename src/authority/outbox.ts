@@ -6,6 +6,7 @@
 import type { LeafIndex } from '../audit/types.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
 import type { NoticeFacts, NoticeKind } from './notice-kinds.js';
+import { recordLapsed } from './lapsed-notices.js';
 import type { Language } from './subscriber-details.js';
 import type { SubscriberState } from './subscribers.js';
 import type { Trouble } from './troubles.js';
@@ -72,7 +73,8 @@ export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers
       subscribers: named ?? undefined,
       facts: { ...facts },
     });
-    owe(turn.state.outbox, { leaf: notice, subscribers: named, until: taiNs(turn.time + OWED_FOR) });
+    const until = taiNs(turn.time + OWED_FOR);
+    recordLapsed(turn, owe(turn.state.outbox, { leaf: notice, subscribers: named, until }));
     turn.events.push({ kind: 'noticed', notice, subscribers: named });
   }
 }
@@ -86,20 +88,25 @@ function portions(subscribers: readonly string[]): readonly (readonly string[])[
 
 const addressees = ({ subscribers }: Notice): number => subscribers?.length ?? 1;
 
-export function owe(outbox: Outbox, notice: Notice): void {
+/** @returns the oldest ones, if they had to make room */
+export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
   outbox.notices.push(notice);
   outbox.addressed += addressees(notice);
-  while (outbox.notices.length > MAX_NOTICES || outbox.addressed > MAX_ADDRESSED) dropOldest(outbox);
+  return dropWhile(outbox, () => outbox.notices.length > MAX_NOTICES || outbox.addressed > MAX_ADDRESSED);
 }
 
-/** Ends the notices whose time has passed. */
-export function lapseNotices(outbox: Outbox, time: TaiNs): void {
-  while ((outbox.notices[0]?.until ?? time + 1n) <= time) dropOldest(outbox);
-}
+/** Ends the notices whose time has passed. @returns them */
+export const lapseNotices = (outbox: Outbox, time: TaiNs): readonly Notice[] =>
+  dropWhile(outbox, ({ until }) => until <= time);
 
-function dropOldest(outbox: Outbox): void {
-  const oldest = outbox.notices.shift();
-  if (oldest !== undefined) outbox.addressed -= addressees(oldest);
+function dropWhile(outbox: Outbox, isOver: (oldest: Notice) => boolean): readonly Notice[] {
+  const dropped: Notice[] = [];
+  for (let [oldest] = outbox.notices; oldest !== undefined && isOver(oldest); [oldest] = outbox.notices) {
+    outbox.notices.shift();
+    outbox.addressed -= addressees(oldest);
+    dropped.push(oldest);
+  }
+  return dropped;
 }
 
 /** The oldest notices to this subscriber, from a leaf on. */

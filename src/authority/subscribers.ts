@@ -70,7 +70,7 @@ export function mailboxOf(outbox: Outbox, subscriber: string): Mailbox {
 }
 
 /**
- * Each message that arrived, or never will. Who is told by a server that accepts everything and delivers nothing cannot be known here.
+ * Each message that arrived, never will, or is held up. Who is told by a server that accepts everything and delivers nothing cannot be known here.
  * What was said before, or of contacts that are others by now, is left out.
  */
 export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): CommandOutcome {
@@ -82,6 +82,7 @@ export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): Command
     if (settled === undefined || result.notice < settled) return false;
     const [owed] = noticesTo(outbox, result.subscriber, result.notice, 1);
     if (owed?.leaf !== result.notice) return false;
+    if (result.outcome === 'deferred') return true;
     outbox.subscribers.set(result.subscriber, {
       ...subscriberIn(outbox, result.subscriber),
       contacts: contacts.with(result.contact, result.notice + 1),

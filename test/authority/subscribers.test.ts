@@ -241,6 +241,30 @@ test('contacts are kept beside the log; what does not arrive is owed until it do
   t.deepEqual(owed(), [[notice + 1], [notice + 1]], 'owed again, because somebody said so');
 });
 
+test('a notice that is held up stays owed; after thirty days it is on record whom it never reached', (t) => {
+  const cluster = bornAt(6);
+  const device = cluster.device('a');
+  const { hash: details } = setDetails(cluster, yamada);
+  const notice = (cluster.order('olga', { command: 'stopClient', device, reason: 'drill' }).leaf ?? 0) + 1;
+  const sent = { subscriber: 's-1', details, notice, reply: '' };
+  const results: readonly NoticeSent[] = [
+    { ...sent, contact: 0, outcome: 'deferred' },
+    { ...sent, contact: 1, outcome: 'delivered' },
+  ];
+  const outcomes = ({ records }: Step) =>
+    records
+      .flatMap((record) => (record.get('results') ?? []) as CborMap[])
+      .map((result) => ['notice', 'contact', 'outcome'].map((key) => result.get(key)));
+  t.deepEqual(outcomes(cluster.propose('n1', { kind: 'noticesSent', results })), [
+    [notice, 0, 'deferred'],
+    [notice, 1, 'delivered'],
+  ]);
+  t.is(cluster.authority.mailbox('s-1').contacts[0]?.[0]?.leaf, notice);
+  cluster.now += 721n * HOUR;
+  const later = cluster.propose('n2', { kind: 'nodeStopping', run: runOf('n2') });
+  t.deepEqual(outcomes(later), [[notice, 0, 'lapsed']]);
+});
+
 test('a device acknowledges a notice, and all before it, with its signature', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
