@@ -1,7 +1,9 @@
 /** `taactl audit …`: reading the audit log of a running node or of a copied data directory; ./audit-verify.ts verifies it. */
 
 import { writeFileSync } from 'node:fs';
+import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { taiNs } from '../../src/time/types.js';
+import { formatJst } from '../../src/time/utc-label.js';
 import type { DirectoryLog } from '../../src/auditor/directory-log.js';
 import { bodyFields, summaryOf, viewRecord, type RecordView } from '../../src/auditor/record-view.js';
 import { recordTypes } from '../../src/authority/records.js';
@@ -53,9 +55,9 @@ const textOf = (view: RecordView | null, key: string): string => {
   return typeof value === 'string' ? value : '';
 };
 
-function timeOf(view: RecordView | null, key = 'time'): string {
+function timeOf(view: RecordView | null, key = 'time', label = utc): string {
   const tai = textOf(view, key);
-  return /^[1-9]\d*$/.test(tai) ? utc(taiNs(BigInt(tai))) : '-';
+  return /^[1-9]\d*$/.test(tai) ? label(taiNs(BigInt(tai))) : '-';
 }
 
 /** When it happened, for a record that could only be committed later. */
@@ -235,10 +237,21 @@ const recordColumns: readonly Column<SeenRecord>[] = [
 
 const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
 
+/** A spreadsheet has room for more. */
+const csvColumns: readonly Column<SeenRecord>[] = [
+  ...recordColumns.slice(0, 2),
+  {
+    title: 'cluster time (JST)',
+    value: ({ view }) => timeOf(view, 'time', (tai) => formatJst(tai, builtinLeapTable)),
+  },
+  ...recordColumns.slice(2, -1),
+  { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view)) },
+];
+
 const recordCsv = (records: readonly SeenRecord[]): string =>
   csvOf([
-    recordColumns.map(({ title }) => title),
-    ...records.map((record) => recordColumns.map(({ value }) => value(record))),
+    csvColumns.map(({ title }) => title),
+    ...records.map((record) => csvColumns.map(({ value }) => value(record))),
   ]);
 
 const lineOf = (record: SeenRecord): string => recordTable([record]).split('\n').slice(1).join('\n');
