@@ -26,6 +26,7 @@ import { whenInterrupted } from './interrupt.js';
 import { percentile, rounded } from './statistics.js';
 import { Acknowledged } from './acknowledged.js';
 import { BenchError } from './errors.js';
+import { absentMailServer, leaveUndelivered } from './undelivered.js';
 
 interface Options {
   readonly clients: readonly number[];
@@ -36,13 +37,15 @@ interface Options {
   readonly patienceMs: number;
   /** Another checkout, built; empty: none. */
   readonly beside: string;
+  /** Not 0: a second cluster is measured, in which so many notices wait. */
+  readonly undelivered: number;
   /** Where each node leaves its processor profile; empty: nowhere. */
   readonly profile: string;
   readonly directory: string;
 }
 
 const USAGE =
-  '--clients 1,8, --every 0.1, --seconds 8, --rounds 1, --processes 1, --beside CHECKOUT, --profile DIRECTORY, --wait 15, --dir /var/tmp';
+  '--clients 1,8, --every 0.1, --seconds 8, --rounds 1, --processes 1, --beside CHECKOUT, --undelivered 0, --profile DIRECTORY, --wait 15, --dir /var/tmp';
 const SHORTEST_INTERVAL_S = 0.1;
 /** Code is slower until V8 has compiled it. */
 const WARM_MS = 2_000;
@@ -54,7 +57,7 @@ const own = (path: string): string => fileURLToPath(new URL(path, import.meta.ur
 
 /** A cluster under test, with the SDK of the same build. */
 interface Side {
-  readonly name: 'this' | 'beside';
+  readonly name: 'this' | 'beside' | 'undelivered';
   readonly cluster: LabCluster;
   readonly holders: readonly Holder[];
   readonly sdk: string;
@@ -71,6 +74,11 @@ export async function audit(args: readonly string[]): Promise<void> {
     sides.push(await start('this', own('../src'), directory, options));
     if (options.beside !== '')
       sides.push(await start('beside', join(resolve(options.beside), 'dist', 'src'), directory, options));
+    if (options.undelivered > 0) {
+      const side = await start('undelivered', own('../src'), directory, options);
+      sides.push(side);
+      await leaveUndelivered(side.cluster, options.undelivered);
+    }
     const receipts = new Map(sides.map((side) => [side, [] as string[]]));
     const quiet = new QuietMoments(options.patienceMs);
     for (let round = 0; round < options.rounds; round++)
@@ -112,6 +120,7 @@ async function start(
   const cluster = await LabCluster.start({
     directory: join(directory, name),
     policy: policyFor(everyMs),
+    ...(name === 'undelivered' ? { notices: await absentMailServer() } : {}),
     ...(profile === '' ? {} : { process: { wrapper: ['sh', '-c', profiled] } }),
   });
   whenInterrupted(() => {
@@ -278,6 +287,7 @@ function readOptions(args: readonly string[]): Options {
       rounds: '1',
       processes: '1',
       beside: '',
+      undelivered: '0',
       profile: '',
       wait: '15',
       dir: '/var/tmp',
@@ -292,6 +302,7 @@ function readOptions(args: readonly string[]): Options {
     processes: Math.floor(positive('processes', values.processes, 1, USAGE)),
     patienceMs: 1000 * positive('wait', values.wait, 0, USAGE),
     beside: values.beside,
+    undelivered: Math.floor(positive('undelivered', values.undelivered, 0, USAGE)),
     profile: values.profile === '' ? '' : resolve(values.profile),
     directory: values.dir,
   };

@@ -12,7 +12,9 @@ import { crowd } from './crowd.js';
 import { disk } from './disk.js';
 import { BenchError } from './errors.js';
 import { failover } from './failover.js';
+import { indexes } from './indexes.js';
 import { memory } from './memory.js';
+import { month } from './month.js';
 import { replicate } from './replicate.js';
 import { steady } from './steady.js';
 
@@ -23,7 +25,9 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   crowd,
   disk,
   failover,
+  indexes,
   memory,
+  month,
   replicate,
   steady,
 };

@@ -45,6 +45,8 @@ export interface ClusterPlan {
   readonly rhoFloorPpb?: number | undefined;
   /** Section `store` of each configuration. */
   readonly store?: Readonly<Record<string, number>> | undefined;
+  /** Section `notices` of each configuration. */
+  readonly notices?: object | undefined;
 }
 
 /** A person or a TSA with a certificate: what a client needs to connect and to sign. */
@@ -260,6 +262,7 @@ function writeConfiguration(plan: ClusterPlan, name: string, genesisFile: string
         clock: own(portsOf(plan, peer.name).peers),
       })),
     ...(plan.store === undefined ? {} : { store: plan.store }),
+    ...(plan.notices === undefined ? {} : { notices: plan.notices }),
     clock: {
       profile: 'lab',
       sources: [{ name: 'laboratory reference', address: own(plan.referencePort(name)), role: 'reference' }],

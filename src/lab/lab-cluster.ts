@@ -41,6 +41,8 @@ export interface LabClusterOptions {
   readonly ahead?: bigint;
   /** Section `store` of each node's configuration. */
   readonly store?: Readonly<Record<string, number>>;
+  /** Section `notices` of each node's configuration. */
+  readonly notices?: object;
   /** Where a node dials a peer; tests put a proxy in between. */
   readonly peerAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
   /** Added to the environment of one node's process. */
@@ -105,6 +107,7 @@ export class LabCluster {
       stateMachineVersion: options.stateMachineVersion,
       rhoFloorPpb: options.rhoFloorPpb,
       store: options.store,
+      notices: options.notices,
       ...(peerAddress === undefined ? {} : { peerAddress: (from, to) => peerAddress(from, to, ports) }),
     };
     const cluster = new LabCluster(options, clusterFiles(plan), ports, reference);

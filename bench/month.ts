@@ -1,0 +1,124 @@
+/**
+ * One device's month in a log of millions of records: how long its audits take to find, how long its report takes, what the leader of a
+ * cluster feels of that, and how much disk the history needs.
+ */
+
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
+import { LAN_TIMING } from '../src/raft/timing.js';
+import { historyIn } from '../src/store/index.js';
+import { parseMonth } from '../src/time/month.js';
+import { CommitWatch } from './commit-watch.js';
+import { BenchError } from './errors.js';
+import { whenInterrupted } from './interrupt.js';
+import { cpuSeconds, requireRoom, watchOthers, workDirectory } from './machine.js';
+import { MonthDirectory } from './month-directory.js';
+import type { MonthOrder, MonthResult } from './month-probe.js';
+import { MONTH, MonthRecords, period, SUBSCRIBER } from './month-records.js';
+import { optionsOf, positive } from './options.js';
+import { print } from './print.js';
+import { rounded } from './statistics.js';
+import { startCluster } from './taa-target.js';
+
+const USAGE = '--records 10000000, --every 60, --dir /var/tmp';
+const MIB = 1 << 20;
+/** Leaves that are written at once. */
+const BATCH = 2_048;
+
+export async function month(args: readonly string[]): Promise<void> {
+  const values = optionsOf(args, { records: '10000000', every: '60', dir: '/var/tmp' }, USAGE);
+  const records = new MonthRecords(
+    positive('records', values.records, 1, USAGE),
+    positive('every', values.every, 10, USAGE),
+  );
+  const directory = workDirectory(values.dir);
+  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
+  const orderly = whenInterrupted(removeDirectory);
+  try {
+    const data = join(directory, 'month');
+    const size = await write(records, data);
+    const [ledger, history] = [bytesIn(join(data, 'ledger')), bytesIn(historyIn(data))];
+    print({
+      ...{ bench: 'month', records: size, devices: records.devices.length },
+      ...{ ledgerMiB: rounded(ledger / MIB), historyMiB: rounded(history / MIB) },
+      historyPercent: rounded((100 * history) / ledger),
+    });
+    const result = await inLeader(directory, {
+      ...{ directory: data, device: records.devices[0] as string, subscriber: SUBSCRIBER },
+      ...{ month: parseMonth(MONTH) as number, from: String(period.from), to: String(period.to) },
+    });
+    if (result.rows !== records.audits || result.certified !== records.audits)
+      throw new BenchError(
+        `of ${records.audits} audits, ${result.rows} were found and ${result.certified} reported`,
+      );
+    print({ bench: 'month', ...result, heartbeatMs: Number(LAN_TIMING.heartbeat) / 1e6 });
+  } finally {
+    orderly();
+    removeDirectory();
+  }
+}
+
+/** @returns how many leaves there are */
+async function write(records: MonthRecords, path: string): Promise<number> {
+  const directory = await MonthDirectory.open(path);
+  let batch: Uint8Array[] = [];
+  let told = 0;
+  // The next batch is made while other threads compress and write this one.
+  let writing = Promise.resolve();
+  for (const round of records.rounds()) {
+    batch = batch.concat(round);
+    if (batch.length < BATCH) continue;
+    await writing;
+    writing = directory.append(batch);
+    batch = [];
+    if (directory.size < told + 1_000_000) continue;
+    told = directory.size;
+    console.error(`${told} records are written`);
+    requireRoom(path);
+  }
+  await writing;
+  await directory.append(batch);
+  await directory.caughtUp();
+  await directory.close();
+  return directory.size;
+}
+
+const bytesIn = (directory: string): number =>
+  !existsSync(directory)
+    ? 0
+    : readdirSync(directory, { recursive: true, encoding: 'utf8' })
+        .map((name) => statSync(join(directory, name)))
+        .reduce((sum, entry) => sum + (entry.isFile() ? entry.size : 0), 0);
+
+/** Has the leader of a new cluster carry out the order (./month-probe.ts), and watches the cluster meanwhile. */
+async function inLeader(directory: string, order: MonthOrder) {
+  const file = join(directory, 'order');
+  writeFileSync(file, JSON.stringify(order));
+  const probe = new URL('month-probe.js', import.meta.url).href;
+  const cluster = await startCluster({
+    directory: join(directory, 'cluster'),
+    policy: new Map(),
+    nodeEnvironment: () => ({
+      NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${probe}`.trim(),
+      TAA_BENCH_MONTH_FILE: file,
+    }),
+  });
+  try {
+    const { pid } = cluster.process((await cluster.status()).value.leader);
+    const watch = await CommitWatch.start(cluster);
+    const others = watchOthers(pidsOf(cluster));
+    process.kill(pid, 'SIGUSR2');
+    // Asking for its processor time fails if it has ended.
+    while (!existsSync(`${file}.result`)) await sleep(100, cpuSeconds([pid]));
+    const { elections } = await watch.stop();
+    const result = JSON.parse(readFileSync(`${file}.result`, 'utf8')) as MonthResult;
+    return { ...result, elections, otherCpu: rounded(others()) };
+  } finally {
+    await cluster.close();
+  }
+}
+
+const pidsOf = (cluster: LabCluster): readonly number[] =>
+  cluster.names.map((name) => cluster.process(name).pid);
