@@ -68,7 +68,8 @@ clock:
   # Command port and configuration of the chronyd that disciplines the host's clock. taad must be able to read the file.
   #hostClock: { chronyd: 127.0.0.1:323, configuration: /etc/chrony/chrony.conf }
   # Other servers that keep logs and answer NTP: the daily report compares their clocks with the TAA clock.
-  #otherServers: [{ name: prometheus, address: 192.0.2.30:123 }]
+  # Each is written { name: prometheus, address: 192.0.2.30:123 }.
+  #otherServers: []
 
 store:
   # How often the ledger is synced to disk, in seconds. The log is trimmed no further than that.
