@@ -21,6 +21,7 @@ export const rooms = {
   notices: [...foundation, 'authority', 'register'],
   history: [...foundation, 'authority', 'register'],
   report: [...foundation, 'authority', 'register', 'history'],
+  practice: [...foundation, 'authority', 'register', 'report'],
   store: [...foundation, 'files', 'raft', 'audit', 'history'],
   wire: [...foundation, 'files'],
   node: [...foundation, 'authority', 'register', 'notices', 'raft', 'clock', 'audit', 'wire'],
@@ -35,6 +36,7 @@ export const rooms = {
     'register',
     'history',
     'report',
+    'practice',
     'raft',
     'clock',
     'audit',
@@ -55,6 +57,7 @@ export const rooms = {
     'notices',
     'history',
     'report',
+    'practice',
     'operator',
     'auditor',
     'host',
@@ -78,6 +81,7 @@ export const pureFolders = [
   'src/history/**/*.ts',
   'src/node/**/*.ts',
   'src/report/core/**/*.ts',
+  'src/practice/**/*.ts',
   'src/sdk/core/**/*.ts',
 ];
 

@@ -17,6 +17,7 @@ import { documentCommands } from './document.js';
 import { nodeCommands } from './node.js';
 import { personCommands } from './person.js';
 import { policyCommands } from './policy.js';
+import { practiceCommands } from './practice.js';
 import { recoveryCommands } from './recovery.js';
 import { serviceCommands } from './service.js';
 import { reportCommands } from './report.js';
@@ -102,6 +103,7 @@ export function commandTree(version: string, session: Session): Argv {
     serviceCommands,
     registerCommands,
     documentCommands,
+    practiceCommands,
     recoveryCommands,
     reportCommands,
     auditCommands,

@@ -17,7 +17,8 @@ import { startServers, type RunningServers } from '../rpc/server.js';
 import { asked, DocumentFiles, historyIn, type DataDirectory } from '../store/index.js';
 import { indexedLog } from '../report/indexed.js';
 import { leapTableDaysLeft, type LeapTable } from '../time/leap-table.js';
-import { nodeVerifier } from '../base/crypto.js';
+import { hexOf } from '../base/bytes.js';
+import { nodeVerifier, sha256 } from '../base/crypto.js';
 import { memberOf, type Member } from '../verify/membership.js';
 import { NodeCore, type NodeCoreOptions } from '../node/node.js';
 import type { Environment, Notifier } from '../node/environment.js';
@@ -46,6 +47,7 @@ import { reportDaily } from './node-report.js';
 import { hasRunBefore, openStore, suspectLog } from './node-store.js';
 import { deliverNotices } from './notice-delivery.js';
 import { PeerWatch } from './peer-watch.js';
+import { PracticeWatch } from './practice-watch.js';
 import { randomness } from './randomness.js';
 import { ServingWatch } from './serving-watch.js';
 import { SpoolFile } from './spool-file.js';
@@ -321,7 +323,15 @@ async function serve(
     destroyed: (key, done) => core.testimony.keyDestroyed(key, done),
   });
   const teller = new EndsTeller(ends, notifier);
+  const practice = new PracticeWatch({
+    authority: () => core.authority,
+    identity: { cluster: world.genesis.clusterId, genesis: hexOf(sha256(world.genesisBytes)) },
+    documents: world.documents,
+    notifier,
+    changed: () => daily.again(),
+  });
   const daily = reportDaily({
+    practice,
     core,
     config,
     history,
@@ -337,6 +347,7 @@ async function serve(
       daily.again();
     },
     stop: async () => {
+      practice.close();
       daily.close();
       renewal.close();
       world.issuingKeys.close();

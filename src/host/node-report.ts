@@ -33,6 +33,7 @@ import { operatorMessage } from './failure.js';
 import type { HostClockWatch } from './host-clock.js';
 import type { NodeHistory } from './node-history.js';
 import type { Installation } from './node-report-worker.js';
+import type { PracticeWatch } from './practice-watch.js';
 
 export interface Reporting {
   readonly core: NodeCore;
@@ -40,6 +41,7 @@ export interface Reporting {
   readonly clock: ClockService;
   readonly host: HostClockWatch;
   readonly history: NodeHistory;
+  readonly practice: Pick<PracticeWatch, 'examined'>;
   readonly tls: () => TlsMaterial;
   readonly notifier: Notifier;
 }
@@ -81,6 +83,7 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
     ...configured(config),
     keys: keysOf(config, member, node.tls()),
     ...(await clocksOf(node)),
+    practice: node.practice.examined,
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) => core.testimony.nodeReport(gathered, resolve));

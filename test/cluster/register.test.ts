@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import { filledIn } from '../practice/samples.js';
 import { commandLine } from './command-line.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'register-'));
@@ -30,52 +31,97 @@ const sheet = (second: string): string =>
     second,
   ].join('\r\n');
 
-test('documents of the register reach every node, survive its disk, and go when they are erased', async (t) => {
+test.serial(
+  'documents of the register reach every node, survive its disk, and go when they are erased',
+  async (t) => {
+    const admin = commandLine(cluster);
+    const plan = Buffer.alloc(3_000_000, 'plan ');
+    writeFileSync(file('plan.pdf'), plan);
+    writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;chart.pdf'));
+    const refused = await admin('register', 'import', file('list.csv'));
+    t.regex(refused.err, /line 4: .*chart\.pdf does not exist/);
+    t.deepEqual((await admin('register', 'list', '-o', 'json')).json()['entries'], [], 'all or nothing');
+    writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;'));
+    const imported = await admin('register', 'import', file('list.csv'), '-o', 'json');
+    t.is(imported.json()['entries'], '1 to 2', imported.err);
+    const shown = await admin('register', 'show', '1', '-o', 'json');
+    t.like(shown.json(), {
+      title: '検査済証',
+      sites: ['tokyo'],
+      responsible: 'Sato Hanako',
+      standing: 'complete',
+    });
+
+    const [site = ''] = cluster.names;
+    const kept = join(cluster.dataDirectory(site), 'documents');
+    await cluster.process(site).kill();
+    rmSync(kept, { recursive: true });
+    await cluster.startNode(site);
+    const count = (node: string): number =>
+      readdirSync(join(cluster.dataDirectory(node), 'documents')).length;
+    const until = async (isSo: () => boolean): Promise<void> => {
+      for (let i = 0; i < 300 && !isSo(); i++) await delay(200);
+    };
+    // Two texts and the plan.
+    await until(() => count(site) === 3 && readdirSync(kept).every((name) => !name.endsWith('.part')));
+    t.is(count(site), 3);
+
+    const { documents } = shown.json() as { documents: readonly { readonly hash: string }[] };
+    const hash = documents[0]?.hash ?? '';
+    const fetched = await admin('document', 'get', hash, '--out', file('again.pdf'));
+    t.is(fetched.code, 0, fetched.err);
+    t.true(readFileSync(file('again.pdf')).equals(plan));
+    const erased = await admin('document', 'erase', hash, '--reason', 'names a person');
+    t.is(erased.code, 0, erased.err);
+    await until(() => cluster.names.every((node) => count(node) === 2));
+    t.deepEqual(
+      cluster.names.map(count),
+      cluster.names.map(() => 2),
+    );
+    t.is((await admin('register', 'close', '1', '--reason', 'replaced')).code, 0);
+    t.regex((await admin('register', 'close', '1', '--reason', 'again')).err, /ENTRY_CLOSED/);
+    const verified = await admin('audit', 'verify');
+    t.is(verified.code, 0, verified.out + verified.err);
+  },
+);
+
+test.serial('the TAA policy is published once it is complete, and again when a limit changes', async (t) => {
   const admin = commandLine(cluster);
-  const plan = Buffer.alloc(3_000_000, 'plan ');
-  writeFileSync(file('plan.pdf'), plan);
-  writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;chart.pdf'));
-  const refused = await admin('register', 'import', file('list.csv'));
-  t.regex(refused.err, /line 4: .*chart\.pdf does not exist/);
-  t.deepEqual((await admin('register', 'list', '-o', 'json')).json()['entries'], [], 'all or nothing');
-  writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;'));
-  const imported = await admin('register', 'import', file('list.csv'), '-o', 'json');
-  t.is(imported.json()['entries'], '1 to 2', imported.err);
-  const shown = await admin('register', 'show', '1', '-o', 'json');
-  t.like(shown.json(), {
-    title: '検査済証',
-    sites: ['tokyo'],
-    responsible: 'Sato Hanako',
-    standing: 'complete',
-  });
+  const practice = (...args: readonly string[]) => admin('practice', ...args);
+  t.is((await practice('list')).code, 1);
+  t.is((await practice('draft', '--out', file('policy'))).code, 0);
+  const first = ['publish', file('policy'), '--url', 'http://127.0.0.1:9/', '--responsible', 'administrator'];
+  const early = await practice(...first);
+  t.is(early.code, 2);
+  t.regex(early.err, /policy\.ja\.md:8: something is still to be filled in/);
+  for (const name of ['ja', 'en'].map((language) => file(`policy/policy.${language}.md`)))
+    // As Windows PowerShell saves it.
+    writeFileSync(name, `\ufeff${filledIn(readFileSync(name, 'utf8')).replaceAll('\n', '\r\n')}`, 'utf16le');
+  const published = await practice(...first);
+  t.is(published.code, 0, published.err);
+  t.regex((await practice(...first)).err, /version 1 says the same/);
 
-  const [site = ''] = cluster.names;
-  const kept = join(cluster.dataDirectory(site), 'documents');
-  await cluster.process(site).kill();
-  rmSync(kept, { recursive: true });
-  await cluster.startNode(site);
-  const count = (node: string): number => readdirSync(join(cluster.dataDirectory(node), 'documents')).length;
-  const until = async (isSo: () => boolean): Promise<void> => {
-    for (let i = 0; i < 300 && !isSo(); i++) await delay(200);
-  };
-  // Two texts and the plan.
-  await until(() => count(site) === 3 && readdirSync(kept).every((name) => !name.endsWith('.part')));
-  t.is(count(site), 3);
+  writeFileSync(file('change.yaml'), 'audit: { limit: 400ms }');
+  t.is((await admin('policy', 'change', file('change.yaml'), '--based-on', '1')).code, 0);
+  t.deepEqual((await practice('list', '-o', 'json')).json()['outdated'], ['limit']);
+  t.is((await practice('draft', '--published', '--out', file('next'))).code, 0);
+  const again = await practice('publish', file('next'), '--summary', 'A narrower limit');
+  t.is(again.code, 0, again.err);
+  t.regex((await practice('diff')).out, /^D1\.4 配信ポリシー\n- .*±500 ms.*\n\+ .*±400 ms/);
+  t.is((await practice('export', '--out', file('site'))).code, 0);
+  t.deepEqual(readdirSync(file('site')).sort(), ['index.html', 'version-1.html', 'version-2.html']);
+  t.regex(readFileSync(file('site/index.html'), 'utf8'), /Version 2, .*less than ±400 ms/s);
+  t.regex(readFileSync(file('site/version-1.html'), 'utf8'), /Version 1, .*less than ±500 ms/s);
 
-  const { documents } = shown.json() as { documents: readonly { readonly hash: string }[] };
-  const hash = documents[0]?.hash ?? '';
-  const fetched = await admin('document', 'get', hash, '--out', file('again.pdf'));
-  t.is(fetched.code, 0, fetched.err);
-  t.true(readFileSync(file('again.pdf')).equals(plan));
-  const erased = await admin('document', 'erase', hash, '--reason', 'names a person');
-  t.is(erased.code, 0, erased.err);
-  await until(() => cluster.names.every((node) => count(node) === 2));
-  t.deepEqual(
-    cluster.names.map(count),
-    cluster.names.map(() => 2),
-  );
-  t.is((await admin('register', 'close', '1', '--reason', 'replaced')).code, 0);
-  t.regex((await admin('register', 'close', '1', '--reason', 'again')).err, /ENTRY_CLOSED/);
-  const verified = await admin('audit', 'verify');
-  t.is(verified.code, 0, verified.out + verified.err);
+  // The nodes found the values that taactl filled in, and nobody at that address.
+  const journal = (): string =>
+    readFileSync(cluster.logFile(cluster.names[0] ?? ''), 'utf8');
+  const lastOf = (code: string): string =>
+    journal()
+      .split('\n')
+      .findLast((line) => line.includes(code)) ?? '';
+  const isSettled = (): boolean =>
+    lastOf('PRACTICE_PAGE') !== '' && !lastOf('PRACTICE_OUTDATED').includes('other values');
+  for (let i = 0; i < 300 && !isSettled(); i++) await delay(200);
+  t.true(isSettled(), lastOf('PRACTICE_'));
 });

@@ -32,7 +32,7 @@ const complete = [
   ...['LEARNER_BEHIND', 'MEMBERSHIP_NOT_POSSIBLE', 'NODE_REMOVED', 'NOTICES_WAIT', 'NOTICE_REFUSED'],
   ...['NOT_A_MEMBER', 'SIGNING_FAILED', 'SPOOL_FAILED', 'STOP_FAILED', 'CERTIFICATE_ENDS'],
   ...['REPORT_DIFFERS', 'REPORT_FAILED', 'ISSUING_KEY_NOT_REPLACED', 'HISTORY_FAILED'],
-  ...['NODE_REPORT'],
+  ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT'],
 ];
 
 for (const guide of ['troubleshooting.md', 'troubleshooting.ja.md']) {

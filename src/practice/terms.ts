@@ -1,0 +1,106 @@
+/** What the TAA policy may take from the cluster instead of repeating it: `{limit}` in a text stands for the limit in force. */
+
+import type { AuditPolicy } from '../authority/model.js';
+import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
+import type { Language } from '../authority/subscriber-details.js';
+import { formatNs } from '../time/length-text.js';
+import { NS_PER_S } from '../time/types.js';
+
+/** Lengths in ns. */
+export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {
+  readonly cluster: string;
+  /** SHA-256 of the genesis, hexadecimal. */
+  readonly genesis: string;
+  readonly sites: readonly string[];
+  readonly policyOid: string;
+  readonly sourceName: string;
+  /** Empty: none is published. */
+  readonly sourceOid: string;
+  readonly taaAlarm: bigint;
+  readonly taaStop: bigint;
+  readonly suspensionNotice: bigint;
+  readonly terminationNotice: bigint;
+  readonly reportDay: number;
+  /** People who must sign what permits something. */
+  readonly signatures: number;
+}
+
+interface Variable {
+  /** The same in every language and release: by this, a published policy is compared with the one in force. */
+  readonly value: (terms: Terms) => string;
+  readonly words: (value: string, language: Language) => string;
+}
+
+type Of<T> = { [K in keyof Terms]: Terms[K] extends T ? K : never }[keyof Terms];
+
+const plain = (value: Variable['value']): Variable => ({ value, words: (text) => text });
+const said = (name: Of<string | number>): Variable => plain((terms) => String(terms[name]));
+const length = (name: Of<bigint>): Variable => ({
+  value: (terms) => String(terms[name]),
+  words: (ns, language) => lengthText(BigInt(ns), language),
+});
+
+const spans = [
+  { ns: 86_400n * NS_PER_S, en: 'day', ja: '日' },
+  { ns: 3_600n * NS_PER_S, en: 'hour', ja: '時間' },
+  { ns: 60n * NS_PER_S, en: 'minute', ja: '分' },
+  { ns: NS_PER_S, en: 'second', ja: '秒' },
+] as const;
+
+function lengthText(ns: bigint, language: Language): string {
+  const span = spans.find((one) => ns >= one.ns && ns % one.ns === 0n);
+  if (span === undefined) return formatNs(ns).replace(' us', ' µs');
+  const count = ns / span.ns;
+  return language === 'ja' ? `${count} ${span.ja}` : `${count} ${span.en}${count === 1n ? '' : 's'}`;
+}
+
+const classNames: Readonly<Record<Exclude<RetentionClass, 'laboratory'>, Record<Language, string>>> = {
+  evidence: { en: 'Evidence', ja: '証拠記録' },
+  operation: { en: 'Operation', ja: '運用記録' },
+  access: { en: 'Access', ja: 'アクセス記録' },
+};
+const classes = Object.keys(classNames) as (keyof typeof classNames)[];
+
+/** A line of a list for each class. A new type of record in a class that was published changes no promise. */
+const retention: Variable = {
+  value: () => classes.map((name) => `${name} ${retentionClasses[name].minimumYears}`).join(', '),
+  words: (_value, language) =>
+    classes
+      .map((name) => {
+        const [title, years] = [classNames[name][language], retentionClasses[name].minimumYears];
+        const types = recordCatalogue.flatMap(({ type, retention: of }) => (of === name ? [type] : []));
+        return language === 'ja'
+          ? `- ${title}（${years} 年以上）: ${types.join('、')}`
+          : `- ${title} (at least ${years} years): ${types.join(', ')}`;
+      })
+      .join('\n'),
+};
+
+export const variables = {
+  cluster: said('cluster'),
+  genesis: said('genesis'),
+  sites: plain(({ sites }) => [...new Set(sites)].sort().join(', ')),
+  policyOid: said('policyOid'),
+  source: plain(({ sourceName, sourceOid }) =>
+    sourceOid === '' ? sourceName : `${sourceName} (OID ${sourceOid})`,
+  ),
+  greatestDifference: length('taaStop'),
+  alarmDifference: length('taaAlarm'),
+  limit: length('limit'),
+  interval: length('interval'),
+  maxDelay: length('maxDelay'),
+  certificateLife: length('certificateLife'),
+  lease: length('lease'),
+  suspensionNotice: length('suspensionNotice'),
+  terminationNotice: length('terminationNotice'),
+  reportDay: said('reportDay'),
+  signatures: said('signatures'),
+  retention,
+} as const satisfies Record<string, Variable>;
+
+export type VariableName = keyof typeof variables;
+export const variableNames = Object.keys(variables) as readonly VariableName[];
+
+/** @param stated values by name, as a version was filled @returns the names of those that are others now */
+export const outdatedIn = (stated: ReadonlyMap<string, string>, terms: Terms): readonly VariableName[] =>
+  variableNames.filter((name) => stated.has(name) && stated.get(name) !== variables[name].value(terms));

@@ -1,0 +1,112 @@
+/**
+ * A published version of the TAA policy: a document of the register. Its entry names the newest version first, then its page; each
+ * version names the one before. It holds what was written and what that became, so that no later program can change what it says.
+ */
+
+import { languages, type Language } from '../authority/subscriber-details.js';
+import { encode } from '../base/cbor.js';
+import { asText, decodeMap, isMap, orNull, type CborReader } from '../base/cbor-reader.js';
+import type { Day } from '../register/entry.js';
+import { faultsOf, filled, MAX_SOURCE_BYTES, readSource, statedBy } from './source.js';
+import { variables, type Terms } from './terms.js';
+
+export interface PracticeText {
+  readonly language: Language;
+  /** As it was written, with the names of its values. */
+  readonly source: string;
+  /** With the values. */
+  readonly text: string;
+}
+
+/** A line of the history that every page ends with. */
+export interface Revision {
+  readonly number: number;
+  /** The day in Japan from which it is in force. */
+  readonly from: Day;
+  /** What changed, in the operator's words. */
+  readonly summary: string;
+}
+
+export interface Version extends Revision {
+  /** Where everybody can read it. */
+  readonly url: string;
+  readonly texts: readonly PracticeText[];
+  /** The values that it states, by name. */
+  readonly stated: ReadonlyMap<string, string>;
+  /** Newest first. */
+  readonly earlier: readonly Revision[];
+}
+
+export interface RegisteredVersion extends Version {
+  /** Names of documents: its page, and the version before. */
+  readonly page: Uint8Array;
+  readonly before: Uint8Array | null;
+}
+
+export const MAX_SUMMARY = 500;
+export const MAX_URL = 2_000;
+const MAX_VERSIONS = 10_000;
+
+/** @param sources without faults */
+export function nextVersion(
+  last: Version | null,
+  said: Pick<Version, 'from' | 'summary' | 'url'>,
+  sources: readonly Omit<PracticeText, 'text'>[],
+  terms: Terms,
+): Version {
+  const names = sources.flatMap(({ source }) => statedBy(readSource(source)));
+  return {
+    ...said,
+    number: (last?.number ?? 0) + 1,
+    texts: sources.map((one) => ({ ...one, text: filled(one.source, terms, one.language) })),
+    stated: new Map(names.map((name) => [name, variables[name].value(terms)])),
+    earlier: last === null ? [] : [revisionOf(last), ...last.earlier],
+  };
+}
+
+const revisionOf = ({ number, from, summary }: Revision): Revision => ({ number, from, summary });
+
+/** Whether every language has all items. */
+export const isComplete = ({ texts }: Version): boolean =>
+  texts.length > 0 && texts.every(({ source }) => faultsOf(readSource(source)).length === 0);
+
+export const encodeVersion = (version: RegisteredVersion): Uint8Array =>
+  encode({
+    v: 1,
+    ...version,
+    texts: version.texts.map((text) => ({ ...text })),
+    stated: new Map(version.stated),
+    earlier: version.earlier.map((revision) => ({ ...revision })),
+  });
+
+const readRevision = (reader: CborReader): Revision => ({
+  number: reader.uint('number'),
+  from: reader.uint('from'),
+  summary: reader.text('summary', { max: MAX_SUMMARY }),
+});
+
+const readText = (reader: CborReader): PracticeText => ({
+  language: reader.oneOf('language', languages),
+  source: reader.text('source', { max: MAX_SOURCE_BYTES }),
+  text: reader.text('text', { max: 4 * MAX_SOURCE_BYTES }),
+});
+
+function readVersion(reader: CborReader): RegisteredVersion {
+  reader.version(1);
+  const stated = reader.value('stated');
+  return {
+    ...readRevision(reader),
+    url: reader.text('url', { max: MAX_URL }),
+    texts: reader.maps('texts', readText, languages.length),
+    stated: new Map(
+      [...(isMap(stated) ? stated : [])].map(([name, value]) => [name, asText(value, {}, 'stated')]),
+    ),
+    earlier: reader.maps('earlier', readRevision, MAX_VERSIONS),
+    page: reader.bytes('page', { length: 32 }),
+    before: reader.value('before') === null ? null : reader.bytes('before', { length: 32 }),
+  };
+}
+
+/** Null for any other document. */
+export const decodeVersion = (bytes: Uint8Array): RegisteredVersion | null =>
+  orNull(() => decodeMap(bytes, 'version', readVersion, { maxBytes: 20_000_000, maxDepth: 4 }));
