@@ -137,6 +137,7 @@ const interrupted = () => {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interrupted);
 whenNpmEnds(interrupted, parent);
 // Each Node process would read this file at its start, for about 45 ms. The tested programs trust only what they are given.
+if (process.env.NODE_EXTRA_CA_CERTS) process.env.TAA_TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
 delete process.env.NODE_EXTRA_CA_CERTS;
 const named = sources.map((path) => join(root, 'dist', path.replace(/\.ts$/, '.js')));
 const all = named.length > 0 ? named : testFiles(join(root, 'dist', 'test'));

@@ -1,6 +1,7 @@
 /** Other versions of Node, as npm has the official binaries: nothing is installed, and the suite runs alike under any of them. */
 
 import { execFileSync } from 'node:child_process';
+import { npmEnvironment } from './npm-environment.js';
 
 const found = new Map<number, string>();
 
@@ -12,7 +13,10 @@ export function nodeBinary(major: number): string {
   const system = process.platform === 'win32' ? 'win' : process.platform;
   const packageName = `node-${system}-${process.arch}@${major}`;
   const print = 'node -p process.execPath';
-  const path = execFileSync('npx', ['--yes', '-p', packageName, '-c', print], { encoding: 'utf8' }).trim();
+  const path = execFileSync('npx', ['--yes', '-p', packageName, '-c', print], {
+    encoding: 'utf8',
+    env: npmEnvironment,
+  }).trim();
   found.set(major, path);
   return path;
 }

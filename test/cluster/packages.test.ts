@@ -12,6 +12,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '../../src/files/package-root.js';
+import { npmEnvironment } from './npm-environment.js';
 
 const root = findPackageRoot();
 const folder = mkdtempSync(join(tmpdir(), 'taa 導入 '));
@@ -22,7 +23,7 @@ test.after.always(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Without what npm set for the run of this test: it says nothing to the npm of another folder. */
 const environment = Object.fromEntries(
-  Object.entries(process.env).filter(
+  Object.entries(npmEnvironment).filter(
     ([name]) =>
       !/^npm_(config_(ignore_scripts|\w*prefix|package|call)$|package|lifecycle|command)/i.test(name),
   ),

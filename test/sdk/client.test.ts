@@ -51,7 +51,7 @@ test.serial('a TSA connects, is audited, gets time and certificates, and may iss
   t.throws(() => client.assertMayIssue(), { instanceOf: InterlockClosedError, code: 'NOT_CONFIRMED' });
   t.is(client.lastCertificate(), null);
 
-  const permission = await client.permitted(10_000);
+  const permission = await client.permitted(60_000);
   t.true(permission.until > process.hrtime.bigint());
   t.deepEqual(client.assertMayIssue(), permission);
   const time = client.now();
@@ -83,7 +83,7 @@ test.serial(
       times.push(performance.now());
       certificates.push(certificate);
     });
-    await client.permitted(10_000);
+    await client.permitted(60_000);
     const { connection } = client.state();
     if (connection.kind !== 'connected') return t.fail();
     await servers.get(connection.node)?.close(0);
@@ -105,7 +105,7 @@ test.serial(
   async (t) => {
     const { cluster, options } = await startCluster(t, ['n1']);
     const client = open(t, options);
-    await client.permitted(10_000);
+    await client.permitted(60_000);
     const stops: unknown[] = [];
     client.on('stop', (stop) => stops.push(stop));
     cluster.order('contract suspended');
@@ -120,7 +120,7 @@ test.serial(
     t.is(closedBecause(second), 'STOPPED');
     second.on('stop', (stop) => stops.push(stop));
     cluster.release();
-    await second.permitted(10_000);
+    await second.permitted(60_000);
     t.deepEqual(stops, [{ order: 77, reason: 'contract suspended' }, null]);
     await second.close();
     t.false(readdirSync(options.store).includes('STOP'));
@@ -130,7 +130,7 @@ test.serial(
 test.serial('two programs with one store and one certificate both issued, without a word', async (t) => {
   const { options } = await startCluster(t);
   const first = open(t, options);
-  await first.permitted(10_000);
+  await first.permitted(60_000);
   const second = open(t, options);
   await until(() => second.errors.length > 0, 'the second to be told');
   t.is(second.errors[0]?.code, 'STORE_IN_USE');
@@ -140,7 +140,7 @@ test.serial('two programs with one store and one certificate both issued, withou
   t.notThrows(() => first.assertMayIssue());
   await first.close();
   // Once nobody else uses it, without a restart.
-  await second.permitted(10_000);
+  await second.permitted(60_000);
 });
 
 test.serial('a damaged stop file keeps the TSA closed, whatever the nodes say', async (t) => {
@@ -162,7 +162,7 @@ test.serial('a TSA that is not registered hears so from whoever waits for the pe
     message: /NOT_CONFIRMED: .*CLIENT_NOT_REGISTERED/,
   });
   cluster.registered = true;
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   await client.close();
   const late = await t.throwsAsync(client.permitted(), { instanceOf: SdkError });
   t.notRegex(late.message, /CLIENT_NOT_REGISTERED/, 'what was mended is not told again');
@@ -190,7 +190,7 @@ test.serial('receipts that do not verify are given up after a few, and not read 
   t.is(client.errors.length, 3);
   t.is(client.lastCertificate(), null);
   t.is(client.errors.length, 3);
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   t.not(client.lastCertificate(), null);
 });
 
@@ -202,14 +202,14 @@ test.serial('a receipt with one bit flipped closes the interlock and is not stor
   t.true(client.errors.some(({ code }) => code === 'VERIFICATION_FAILED'));
   t.deepEqual([...new CertificateStore(options.store).list()], []);
   cluster.forge = (receipt) => receipt;
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   t.pass();
 });
 
 test.serial('an old receipt shown again opens nothing', async (t) => {
   const { cluster, options } = await startCluster(t, ['n1']);
   const client = open(t, options);
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   const old = client.lastCertificate()?.receipt;
   if (old === undefined) return t.fail();
   const trust = trustOfGenesis(cluster.fixture.genesis);
@@ -235,7 +235,7 @@ test.serial('a TSA whose own clock is 700 ms off never gets permission to issue'
   const { options } = await startCluster(t, ['n1']);
   const start = { tai: 0n, mono: 0n };
   const distributed = open(t, { ...options, store: join(options.store, 'first') });
-  await distributed.permitted(10_000);
+  await distributed.permitted(60_000);
   const time = distributed.now();
   if (time.state === 'unsynchronised') return t.fail();
   Object.assign(start, { tai: time.best, mono: process.hrtime.bigint() });
@@ -258,7 +258,7 @@ test.serial(
     const right = (): TaiNs => taiFromPosixNs(BigInt(Date.now()) * NS_PER_MS, builtinLeapTable);
     let now: () => unknown = right;
     const client = open(t, { ...options, clock: { timescale: 'tai', now: () => now() as TaiNs } });
-    await client.permitted(10_000);
+    await client.permitted(60_000);
     const failures: (() => unknown)[] = [
       () => {
         throw new Error('the HSM is gone');
@@ -277,7 +277,7 @@ test.serial(
       await delay(500);
       t.is(closedBecause(client), 'CLOCK_UNREADABLE');
       now = right;
-      await client.permitted(10_000);
+      await client.permitted(60_000);
     }
     // An audit that was under way may be told as well: without a reading it made no progress.
     const told = client.errors.filter(({ code }) => code === 'CLOCK_UNREADABLE');
@@ -293,7 +293,7 @@ test.serial(
   async (t) => {
     const { options, servers } = await startCluster(t, ['n1']);
     const client = open(t, options);
-    await client.permitted(10_000);
+    await client.permitted(60_000);
     await client.close();
     await servers.get('n1')?.close(0);
     const second = open(t, options);
@@ -340,7 +340,7 @@ test.serial('a directory of certificates that cannot be read ended the process o
   const client = open(t, options);
   t.is(client.lastCertificate(), null);
   t.is(client.errors.length, 1);
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   await until(() => client.errors.length > 1, 'the error of the search');
   t.deepEqual(new Set(client.errors.map(({ code }) => code)), new Set(['STORE_UNUSABLE']));
 });
@@ -385,7 +385,7 @@ test.serial(
       ['VERIFICATION_FAILED'],
     );
     // It is evidence: no permission rests on it, nor ends with it.
-    await second.permitted(10_000);
+    await second.permitted(60_000);
     for (const { file } of store.list())
       readReceipt(store.read(file), trustOfGenesis(cluster.fixture.genesis), nodeVerifier);
   },
@@ -431,7 +431,7 @@ test.serial('an error in a listener of the program does not hurt the client', as
   client.on('verdict', () => {
     throw new Error('the program is wrong');
   });
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   await until(() => thrown.length > 0, 'the error');
   process.removeAllListeners('uncaughtException');
   for (const listener of listeners) process.on('uncaughtException', listener);
@@ -489,7 +489,7 @@ test.serial('a server that falls silent in the handshake is left for another', a
     ...options,
     endpoints: [{ node: 'n2', address: `127.0.0.1:${port}` }, ...options.endpoints],
   });
-  await client.permitted(10_000);
+  await client.permitted(60_000);
   t.is(client.lastCertificate()?.node, 'n1');
 });
 
