@@ -23,6 +23,7 @@ import { memberOf, type Member } from '../verify/membership.js';
 import { NodeCore, type NodeCoreOptions } from '../node/node.js';
 import type { Environment, Notifier } from '../node/environment.js';
 import { AlarmAges } from './alarm-ages.js';
+import { BackupRecords } from './backup-records.js';
 import { connectClockPeers } from './clock-peers.js';
 import { ClockEventCounts } from './clock-counts.js';
 import { isLeapListApproved } from './clock-status.js';
@@ -253,6 +254,7 @@ async function serve(
   const reports = new MonthlyReports(core, (size) =>
     indexedLog((start, count) => asked((done) => core.ledger.leaves(start, count, done)), history, size),
   );
+  const backups = new BackupRecords(config.dataDirectory, core);
   const render = (): Promise<string> => {
     const reading = world.clock.reading();
     const { host } = records;
@@ -286,6 +288,7 @@ async function serve(
     disk.close();
     serving.close();
     reports.close();
+    backups.close();
     served.close();
     leap.close();
     records.close();
