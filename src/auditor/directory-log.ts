@@ -5,7 +5,7 @@ import type { LedgerImage } from '../audit/storage.js';
 import type { DetachedBody } from '../audit/types.js';
 import { restoreAuthority } from '../authority/authority.js';
 import { statementCodec } from '../authority/statements.js';
-import { asked, openForInspection, type DataDirectory } from '../store/index.js';
+import { asked, Backup, isBackup, openForInspection } from '../store/index.js';
 import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { verifyGenesis } from '../verify/genesis.js';
@@ -34,6 +34,7 @@ interface NamedDevice {
 /** Nothing is written into the directory: its databases are opened on a private copy. @throws StoreError */
 export async function withDirectoryLog<T>(path: string, work: (log: CopiedLog) => Promise<T>): Promise<T> {
   requireDataDirectory(path);
+  if (isBackup(path)) return work(await logIn(await Backup.open(path)));
   return withScratch('taa-log-', async (copy) => {
     copyInto(copy, path);
     const directory = await openForInspection(copy);
@@ -45,9 +46,12 @@ export async function withDirectoryLog<T>(path: string, work: (log: CopiedLog) =
   });
 }
 
+/** What a data directory and a backup have in common. */
+type Stored = Pick<Backup, 'ledger' | 'log' | 'genesis'>;
+
 /** The ledger as the node wrote it, completed with what it had committed after that. */
 async function latestOf(
-  { ledger: store, log, genesis }: DataDirectory,
+  { ledger: store, log, genesis }: Stored,
   image: LedgerImage,
 ): Promise<LedgerState & { readonly bodies: ReadonlyMap<string, DetachedBody> }> {
   const written = (): LedgerState => ({
@@ -67,7 +71,7 @@ async function latestOf(
   return bodies === null ? { ...written(), bodies: new Map() } : { ...state, bodies };
 }
 
-async function logIn(directory: DataDirectory): Promise<CopiedLog> {
+async function logIn(directory: Stored): Promise<CopiedLog> {
   const { ledger: store } = directory;
   const image = await asked<LedgerImage | null>((done) => store.loadImage(done));
   if (image === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
