@@ -145,7 +145,8 @@ async function accessRules() {
 ${made('src/rpc/access.ts')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
-of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor.
+of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the
+role subscriber is for the [people of a subscriber](subscriber.md).
 
 ${table(['Listener', 'Roles', 'Methods'], rows)}
 
@@ -154,6 +155,7 @@ A laboratory also serves reflection to everybody on this list; a production clus
 What the log says comes last:
 
 - A client's key must be registered and not suspended.
+- A person of a subscriber must be registered, and gets only what is that subscriber's.
 - A registered person must have the registered role and key, and not be suspended (but see below).
 - \`peers\` accepts the members that the log names, each with its TLS key and its data directory. A removed member is refused for good. A node
   that was away and hears no leader also accepts a member that its log does not name *yet*, if that member shows the administrator's order

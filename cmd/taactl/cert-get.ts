@@ -18,6 +18,7 @@ import {
   printFields,
   resolveFlags,
   withConnection,
+  type Connected,
   type GlobalFlags,
   type Session,
 } from './settings.js';
@@ -59,6 +60,12 @@ function requireNew(names: readonly string[]): void {
   for (const name of names) if (existsSync(name)) throw usageError(`${name} exists; choose another --out`);
 }
 
+async function readerFor({ connection }: Connected, device: string) {
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  const { OwnLog } = await import('../../src/operator/own-log.js');
+  return connection.isOfSubscriber ? new OwnLog(connection, device) : new LogReader(connection);
+}
+
 // ---- one audit -----------------------------------------------------------------------------------------------------
 
 async function getReceipt(flags: Wanted, session: Session, sequence: number): Promise<void> {
@@ -82,11 +89,10 @@ async function fetchReceipt(flags: Wanted, session: Session, sequence: number): 
       receiptFromLog(log, theDevice(log.devices, flags.device).device, sequence),
     );
   }
-  const { LogReader } = await import('../../src/operator/log-reader.js');
   return withConnection(flags, session, async (connected) => {
     // Refused at once; the whole log would be read for a device that is not in it.
     const { device } = await deviceNamed(connected, flags.device);
-    return receiptOf(new LogReader(connected.connection), device, sequence);
+    return receiptOf(await readerFor(connected, device), device, sequence);
   });
 }
 
@@ -131,10 +137,9 @@ async function fetchBracket(flags: Wanted, session: Session, moment: TaiInterval
     );
     return { bracket, genesis: readFileOf('--data-dir', join(dataDir, 'genesis'), fileKinds.genesis) };
   }
-  const { LogReader } = await import('../../src/operator/log-reader.js');
   return withConnection(flags, session, async (connected) => {
     const { device, lastSequence } = await deviceNamed(connected, flags.device);
-    const reader = new LogReader(connected.connection);
+    const reader = await readerFor(connected, device);
     const { value } = await connected.connection.call('GetGenesis', {});
     return {
       bracket: await bracketFromLog(reader, device, moment, Number(lastSequence)),

@@ -6,11 +6,14 @@ import { taiFromDate } from '../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../src/time/types.js';
 import { formatJstOf, formatUtcOf } from '../../src/time/utc-label.js';
 import { isErrorReason, reasonInfo } from '../../src/wire/reasons.js';
-import { dataDir, tellOfReading, withLog } from './audit.js';
+import type { PastAuditQuestion } from '../../src/auditor/past.js';
+import { dataDir, tellOfReading, withLog, type LogFlags } from './audit.js';
+import { warnOfOtherLabels } from './clock-answers.js';
+import { deviceNamed } from './devices.js';
 import { utc } from './durations.js';
 import { periodOf, periodOptions } from './period.js';
 import type { Json } from './output.js';
-import { deviceId, print } from './settings.js';
+import { asksAsSubscriber, deviceId, print, withConnection, type Session } from './settings.js';
 import { renderTable, type Column } from './table.js';
 import { command, flag } from './options.js';
 
@@ -30,22 +33,42 @@ export const historyCommand = command(
     const given = periodOf(flags, now);
     const to = given.to ?? now;
     const from = given.from ?? taiNs(to - DAY);
-    await withLog(flags, session, async (log, deviceIn) => {
-      const { pastAudits } = await import('../../src/auditor/past.js');
-      const device = await deviceIn(flags.device);
-      const question = { device, period: { from, to: to - 1n }, failed: flags.failed };
-      const audits = await pastAudits(log, question, () => tellOfReading(session));
-      if (flags.csv) {
-        session.stdout.write(csvOfAudits(device, audits));
-        return;
-      }
-      const output = flags.json ? 'json' : flags.output;
-      print(session, { ...flags, output }, documentOf(device, { from, to }, audits), () =>
-        [`${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`, auditTable(audits)].join('\n'),
-      );
-    });
+    const question = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
+    const ask = (await asksAsSubscriber(flags, session)) ? ownAudits : anyAudits;
+    const { device, audits } = await ask(flags, session, question);
+    if (flags.csv) {
+      session.stdout.write(csvOfAudits(device, audits));
+      return;
+    }
+    const output = flags.json ? 'json' : flags.output;
+    print(session, { ...flags, output }, documentOf(device, { from, to }, audits), () =>
+      [`${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`, auditTable(audits)].join('\n'),
+    );
   },
 );
+
+/** @param question names the device as the person typed it; the answer has its id */
+type AskAudits = (
+  flags: LogFlags,
+  session: Session,
+  question: PastAuditQuestion,
+) => Promise<{ readonly device: string; readonly audits: readonly AuditRow[] }>;
+
+const anyAudits: AskAudits = (flags, session, question) =>
+  withLog(flags, session, async (log, deviceIn) => {
+    const { pastAudits } = await import('../../src/auditor/past.js');
+    const device = await deviceIn(question.device);
+    return { device, audits: await pastAudits(log, { ...question, device }, () => tellOfReading(session)) };
+  });
+
+/** Only from the history of a node: a subscriber cannot read the log instead. */
+const ownAudits: AskAudits = (flags, session, question) =>
+  withConnection(flags, session, async (connected) => {
+    const { OwnLog } = await import('../../src/operator/own-log.js');
+    const { device } = await deviceNamed(connected, question.device);
+    await warnOfOtherLabels(connected, session);
+    return { device, audits: await new OwnLog(connected.connection, device).audits({ ...question, device }) };
+  });
 
 const summaryOf = (audits: readonly AuditRow[]): string => {
   const counts = results.map((result) => {

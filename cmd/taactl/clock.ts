@@ -29,9 +29,33 @@ const status = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const answers = await clocksOf(connected, session);
-      print(session, flags, { nodes: answers.map(answerJson) }, () => clockTable(answers));
+      print(session, flags, { nodes: answers.map(answerJson) }, () =>
+        connected.connection.isOfSubscriber ? measuredTable(answers) : clockTable(answers),
+      );
     }),
 );
+
+/** What subscribers are told of the clocks: a row for each reference of each node. */
+function measuredTable(answers: readonly ClockAnswer[]): string {
+  const rows = answers.flatMap((answer) => {
+    const references = 'value' in answer ? answer.value.sources : [];
+    return (references.length === 0 ? [null] : references).map((source) => ({ answer, source }));
+  });
+  const ofClock = (value: (clock: GetClockResponse__Output) => string) => (row: (typeof rows)[number]) =>
+    column(value)(row.answer);
+  return renderTable(
+    [
+      { title: 'node', value: ({ answer }) => answer.node },
+      { title: 'site', value: ofClock(({ site }) => site) },
+      { title: 'state', value: ofClock(({ state }) => word(state) ?? '') },
+      { title: 'utc', value: ofClock(utcOf) },
+      { title: 'source', value: ofClock(({ sourceName }) => sourceName) },
+      { title: 'TAA - source', value: ({ source }) => (source === null ? '-' : offsetOf(source)) },
+      { title: 'age', value: ({ source }) => (source === null ? '-' : ageOf(source)), right: true },
+    ],
+    rows,
+  );
+}
 
 /** The monitors' verdict on the reference. */
 const anomalies: Readonly<Record<string, string>> = {

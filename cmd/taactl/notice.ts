@@ -30,12 +30,12 @@ const list = command(
       await connection.askNewest();
       const count = wholeNumber('--count', flags.count, 1, 1_000);
       const { value } = await connection.call('ListNotices', { subscriber: flags.subscriber ?? '', count });
-      const notices = await Promise.all(
-        value.notices.map(async ({ notice, subscribers }) => {
-          const { topic, subject } = (await connection.call('GetNotice', { notice })).value;
-          return { notice, topic, subject, subscribers };
-        }),
-      );
+      const notices: { notice: string; topic: string; subject: string; subscribers: string[] }[] = [];
+      // One after the other: a node limits how much it is asked at once.
+      for (const { notice, subscribers } of value.notices) {
+        const { topic, subject } = (await connection.call('GetNotice', { notice })).value;
+        notices.push({ notice, topic, subject, subscribers });
+      }
       print(session, flags, { notices }, () =>
         renderTable(
           [

@@ -20,6 +20,8 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       return policyChanges((await connection.call('GetPolicy', {})).value, order.change);
     case 'registerPerson':
       return [{ what: `person ${order.name}`, from: null, to: order.role }];
+    case 'registerSubscriberPerson':
+      return [{ what: `person ${order.name}`, from: null, to: `reads the data of ${order.subscriber}` }];
     case 'suspendPerson':
       return [{ what: `person ${order.name}`, from: 'may give orders', to: 'suspended' }];
     case 'restorePerson':

@@ -4,7 +4,7 @@
  */
 
 import type { Argv } from 'yargs';
-import type { PersonOrder, PersonRole } from '../../src/verify/person-orders.js';
+import { personRoles, type PersonOrder, type PersonRole } from '../../src/verify/person-orders.js';
 import type { Person__Output } from '../../src/wire/gen/taa/v1/Person.js';
 import { fingerprintOf, yesNo } from './answers.js';
 import { toConfirm } from './approvers.js';
@@ -12,11 +12,11 @@ import { usageError } from './outcome.js';
 import { submitOrder } from './orders.js';
 import { print, withConnection, type GlobalFlags, type Session } from './settings.js';
 import { renderTable } from './table.js';
-import { group, needed, reason, type Command } from './options.js';
+import { group, needed, optional, reason, type Command } from './options.js';
 
 export const personCommands = group(
   'person',
-  'the people who may give orders, their roles and keys',
+  'the people of the TAA and of its subscribers, their roles and keys',
   'list, register, suspend, restore, rotate',
   [
     list,
@@ -42,6 +42,7 @@ function list(cli: Argv<GlobalFlags>, session: Session): void {
           people: value.people.map((person) => ({
             name: person.name,
             role: person.role,
+            ...(person.subscriber === '' ? {} : { subscriber: person.subscriber }),
             suspended: person.suspended,
             unconfirmed: person.unconfirmed,
             keySha256: fingerprintOf(person.spki),
@@ -52,7 +53,10 @@ function list(cli: Argv<GlobalFlags>, session: Session): void {
           renderTable<Person__Output>(
             [
               { title: 'name', value: ({ name }) => name },
-              { title: 'role', value: ({ role }) => role },
+              {
+                title: 'role',
+                value: ({ role, subscriber }) => (subscriber === '' ? role : `${role} ${subscriber}`),
+              },
               {
                 title: 'suspended',
                 value: ({ suspended, unconfirmed }) => (unconfirmed ? 'unconfirmed' : yesNo(suspended)),
@@ -76,15 +80,37 @@ function register(cli: Argv<GlobalFlags>, session: Session): void {
     'register <certificate>',
     'appoint a person: name, role and key are those of the certificate',
     (sub) =>
-      sub.positional(
-        'certificate',
-        needed('PEM certificate of taactl ca issue --role admin, operator, security-officer or auditor'),
-      ),
+      sub
+        .positional(
+          'certificate',
+          needed(
+            'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
+          ),
+        )
+        .option(
+          'subscriber',
+          optional('for the role subscriber: opaque id of the subscriber whose data they read'),
+        ),
     async (flags) => {
-      const { name, role, spki } = await personIn(flags.certificate);
-      await order(flags, session, { command: 'registerPerson', name, role, spki }, name);
+      const person = await personIn(flags.certificate);
+      await order(flags, session, registrationOf(person, flags.subscriber), person.name);
     },
   );
+}
+
+/** @throws CliError usage */
+function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: string | undefined): PersonOrder {
+  if (role !== 'subscriber') {
+    if (subscriber === undefined) return { command: 'registerPerson', name, role, spki };
+    throw usageError(
+      `--subscriber is for the role subscriber; as ${role}, ${name} would read the data of everybody`,
+    );
+  }
+  if (subscriber === undefined || subscriber === '')
+    throw usageError(
+      `--subscriber is missing: whose data may ${name} read? taactl subscriber list shows the ids`,
+    );
+  return { command: 'registerSubscriberPerson', name, subscriber, spki };
 }
 
 function judge(verb: string, command: 'suspendPerson' | 'restorePerson', says: string): Command {
@@ -121,17 +147,22 @@ const order = (flags: GlobalFlags, session: Session, given: PersonOrder, name: s
     ...(await toConfirm(connection, given, credentials.person.name)),
   ]);
 
-async function personIn(file: string): Promise<{
+interface CertifiedPerson {
   readonly name: string;
-  readonly role: PersonRole;
+  readonly role: PersonRole | 'subscriber';
   readonly spki: Uint8Array;
-}> {
+}
+
+const rolesOfPeople = [...personRoles, 'subscriber'] as const;
+
+async function personIn(file: string): Promise<CertifiedPerson> {
   const { readCertificateFile } = await import('../../src/operator/credentials.js');
-  const { personRoles } = await import('../../src/verify/person-orders.js');
   const { certificate, identity } = readCertificateFile(file);
-  const role = personRoles.find((candidate) => candidate === identity.role);
+  const role = rolesOfPeople.find((candidate) => candidate === identity.role);
   if (role === undefined) {
-    throw usageError(`${file} is of a ${identity.role}; a person's role is one of ${personRoles.join(', ')}`);
+    throw usageError(
+      `${file} is of a ${identity.role}; a person's role is one of ${rolesOfPeople.join(', ')}`,
+    );
   }
   return { name: identity.name, role, spki: certificate.spki };
 }

@@ -1,5 +1,6 @@
 /** A report as one of the files that people ask for. */
 
+import type { MonthlyReport } from '../../src/report/core/format.js';
 import type { DerivedReport } from '../../src/report/derive.js';
 import { namesInLog } from '../../src/report/log-names.js';
 import { csvOf } from '../../src/report/rendering/csv.js';
@@ -15,14 +16,17 @@ export interface FileWanted {
   readonly issuer?: string | undefined;
 }
 
+/** Names as they are now: a later record may have changed them. */
+export const namesIn = (log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> =>
+  namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+
 export async function renderedReport(
-  log: Reports,
-  { report, hash, file }: DerivedReport,
+  { report, hash, file }: Pick<DerivedReport, 'report' | 'hash' | 'file'>,
+  findNames: () => ReturnType<typeof namesInLog>,
   { format, language, issuer }: FileWanted,
 ): Promise<Uint8Array | string> {
   if (format === 'cbor') return file;
-  // Names as they are now: a later record may have changed them.
-  const found = await namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+  const found = await findNames();
   const names = { ...found.names, issuer: issuer ?? found.names.issuer };
   const spoken = language ?? found.language;
   if (format === 'csv') return csvOf(report, hash, names, spoken);

@@ -9,10 +9,22 @@ import { languages } from '../../src/authority/subscriber-details.js';
 import { command, group, needed, optional } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
+import { ownNames, ownReport, ownReports, requireSigned, type WantedReport } from './own-reports.js';
+import type { FileWanted } from './report-file.js';
 import { reportsIn, withReports, type Reports, type ReportRecord } from './report-log.js';
-import { print, printFields, wholeNumber } from './settings.js';
+import {
+  asksAsSubscriber,
+  print,
+  printFields,
+  required,
+  resolveFlags,
+  wholeNumber,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from './settings.js';
 import { renderTable } from './table.js';
-import { readFileOf } from './trust.js';
+import { readFileOf, readGenesisFile } from './trust.js';
 
 const subscriber = needed('opaque id of the subscriber, as its devices are registered with it');
 const month = needed('month in UTC, e.g. 2026-11');
@@ -35,62 +47,55 @@ const list = command(
   'list [subscriber]',
   'the reports on record: number, hash, and who confirmed them',
   (sub) => sub.positional('subscriber', optional('only of this subscriber')).option('data-dir', dataDir),
-  (flags, session) =>
-    withReports(flags, session, async (log) => {
-      const wanted = flags.subscriber;
-      const found = (await reportsIn(log)).filter(
-        (each) => wanted === undefined || each.subscriber === wanted,
-      );
-      const reports = found.map((each) => ({
-        month: formatMonth(each.month),
-        subscriber: each.subscriber,
-        number: each.number,
-        sha256: hexOf(each.hash),
-        leaf: String(each.leaf),
-        node: each.node,
-        confirmedBy: each.confirmedBy,
-        confirmedLeaf: each.confirmedLeaf === null ? null : String(each.confirmedLeaf),
-        disputedBy: each.disputedBy,
-      }));
-      print(session, flags, { reports }, () =>
-        renderTable(
-          [
-            { title: 'month', value: (row) => row.month },
-            { title: 'subscriber', value: (row) => row.subscriber },
-            { title: 'no.', value: (row) => String(row.number), right: true },
-            { title: 'SHA-256', value: (row) => row.sha256.slice(0, 16) },
-            { title: 'made by', value: (row) => row.node },
-            { title: 'confirmed by', value: statusOf },
-          ],
-          reports,
-        ),
-      );
-    }),
+  async (flags, session) => {
+    const wanted = flags.subscriber;
+    const all = (await asksAsSubscriber(flags, session))
+      ? await withConnection(flags, session, (connected) => ownReports(connected, wanted))
+      : await withReports(flags, session, reportsIn);
+    const found = all.filter((each) => wanted === undefined || each.subscriber === wanted);
+    const reports = found.map((each) => ({
+      month: formatMonth(each.month),
+      subscriber: each.subscriber,
+      number: each.number,
+      sha256: hexOf(each.hash),
+      leaf: String(each.leaf),
+      node: each.node,
+      confirmedBy: each.confirmedBy,
+      confirmedLeaf: each.confirmedLeaf === null ? null : String(each.confirmedLeaf),
+      disputedBy: each.disputedBy,
+    }));
+    print(session, flags, { reports }, () =>
+      renderTable(
+        [
+          { title: 'month', value: (row) => row.month },
+          { title: 'subscriber', value: (row) => row.subscriber },
+          { title: 'no.', value: (row) => String(row.number), right: true },
+          { title: 'SHA-256', value: (row) => row.sha256.slice(0, 16) },
+          { title: 'made by', value: (row) => row.node },
+          { title: 'confirmed by', value: statusOf },
+        ],
+        reports,
+      ),
+    );
+  },
 );
 
 const statusOf = (row: { readonly confirmedBy: string | null; readonly disputedBy: string | null }): string =>
   row.confirmedBy ?? (row.disputedBy === null ? 'not yet' : `DISPUTED by ${row.disputedBy}`);
-
-interface Wanted {
-  readonly subscriber: string;
-  readonly month: Month;
-  /** Null: the newest. */
-  readonly number: number | null;
-}
 
 /** @throws CliError usage */
 const wantedIn = (flags: {
   readonly subscriber: string;
   readonly month: string;
   readonly number?: number | undefined;
-}): Wanted => ({
+}): WantedReport => ({
   subscriber: flags.subscriber,
   month: monthOf(flags.month),
   number: flags.number === undefined ? null : wholeNumber('--number', flags.number, 1),
 });
 
 /** @throws CliError if there is none */
-async function recordWanted(log: Reports, { subscriber: of, month: on, number: wanted }: Wanted) {
+async function recordWanted(log: Reports, { subscriber: of, month: on, number: wanted }: WantedReport) {
   const all = (await reportsIn(log)).filter((each) => each.subscriber === of && each.month === on);
   const found = wanted === null ? all.at(-1) : all.find((each) => each.number === wanted);
   if (found !== undefined) return found;
@@ -144,20 +149,52 @@ const get = command(
       .option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = wantedIn(flags);
-    await withReports(flags, session, async (log) => {
-      const record = await recordWanted(log, wanted);
-      const derived = await derivedAgain(log, record);
-      if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
-      const { renderedReport } = await import('./report-file.js');
-      const contents = await renderedReport(log, derived, flags);
-      const name = `report-${flags.subscriber}-${formatMonth(record.month)}-${record.number}`;
-      const file = flags.out ?? `${name.replace(/[^\w.-]/g, '_')}.${flags.format}`;
-      const { writeTogether } = await import('../../src/operator/new-files.js');
-      writeTogether([{ file, contents }]);
-      printFields(session, flags, { file, sha256: hexOf(record.hash), confirmedBy: record.confirmedBy });
+    const obtain = (await asksAsSubscriber(flags, session)) ? fromNode : fromLog;
+    const { record, contents, receipt } = await obtain(flags, session, wanted);
+    const name = `report-${flags.subscriber}-${formatMonth(wanted.month)}-${record.number}`;
+    const file = flags.out ?? `${name.replace(/[^\w.-]/g, '_')}.${flags.format}`;
+    const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
+    const { writeTogether } = await import('../../src/operator/new-files.js');
+    writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
+    printFields(session, flags, {
+      file,
+      ...(beside === null ? {} : { receipt: beside.file }),
+      sha256: hexOf(record.hash),
+      confirmedBy: record.confirmedBy,
     });
   },
 );
+
+type Obtain = (
+  flags: GlobalFlags & FileWanted & { readonly dataDir?: string | undefined },
+  session: Session,
+  wanted: WantedReport,
+) => Promise<{
+  readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
+  readonly contents: Uint8Array | string;
+  /** What signs these contents, if anything does. */
+  readonly receipt: Uint8Array | null;
+}>;
+
+const fromLog: Obtain = (flags, session, wanted) =>
+  withReports(flags, session, async (log) => {
+    const record = await recordWanted(log, wanted);
+    const derived = await derivedAgain(log, record);
+    if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
+    const { namesIn, renderedReport } = await import('./report-file.js');
+    const contents = await renderedReport(derived, () => namesIn(log, derived.report), flags);
+    return { record, contents, receipt: null };
+  });
+
+const fromNode: Obtain = (flags, session, wanted) =>
+  withConnection(flags, session, async (connected) => {
+    const record = await ownReport(connected, wanted, flags, session);
+    const { bytes: file, hash, receipt } = record;
+    const report = decodeReport(file);
+    const { renderedReport } = await import('./report-file.js');
+    const contents = await renderedReport({ report, hash, file }, () => ownNames(connected, report), flags);
+    return { record, contents, receipt: flags.format === 'cbor' ? receipt : null };
+  });
 
 const verify = command(
   'verify <subscriber> <month>',
@@ -168,10 +205,16 @@ const verify = command(
       .positional('month', month)
       .option('number', number)
       .option('file', optional('report that somebody has (CBOR), to be compared as well'))
+      .option('receipt', optional('verify --file by this receipt and --genesis instead, without the log'))
       .option('data-dir', dataDir),
   async (flags, session) => {
     const given = flags.file === undefined ? null : fileGiven(flags.file);
     const wanted = wantedIn({ ...flags, number: flags.number ?? given?.number });
+    if (flags.receipt !== undefined) {
+      if (given === null) throw usageError('--file is missing: the report (CBOR) that the receipt signs');
+      verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
+      return;
+    }
     await withReports(flags, session, async (log) => {
       const record = await recordWanted(log, wanted);
       const derived = await derivedAgain(log, record);
@@ -193,6 +236,28 @@ const verify = command(
     });
   },
 );
+
+function verifyByReceipt(
+  flags: GlobalFlags,
+  session: Session,
+  wanted: WantedReport,
+  bytes: Uint8Array,
+  receipt: Uint8Array,
+): void {
+  const trusted = readGenesisFile(
+    required(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
+  );
+  const signed = requireSigned({ bytes, receipt }, wanted, trusted.genesis);
+  printFields(session, flags, {
+    result: 'the cluster made and confirmed this report',
+    sha256: hexOf(signed.hash),
+    number: signed.number,
+    leaf: String(signed.leaf),
+    madeBy: signed.node,
+    confirmedBy: signed.confirmedBy,
+    trustedGenesis: hexOf(trusted.hash),
+  });
+}
 
 /** @throws CliError usage */
 function fileGiven(path: string): { readonly bytes: Uint8Array; readonly number: number } {

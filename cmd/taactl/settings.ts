@@ -14,12 +14,15 @@ import { hostPortFault, parseHostPort } from '../../src/wire/host-port.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { outputFormats, printDocument, type Json, type OutputFormat, type Sink } from './output.js';
 import { needed, optional } from './options.js';
+import { requireForSubscribers } from './subscriber-role.js';
 import { renderFields } from './table.js';
 
 /** Positional argument of every command about one device. */
 export const deviceId = needed('name or id of the device, or the beginning of one, e.g. tsa-1');
 
 export interface GlobalFlags {
+  /** The words of the command. */
+  readonly _?: readonly (string | number)[];
   readonly endpoints?: string | undefined;
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
@@ -50,7 +53,10 @@ const defaultOutput: OutputFormat = 'table';
 
 export function globalOptions(cli: Argv): Argv<GlobalFlags> {
   return cli
-    .option('endpoints', optional('nodes, as name=host:port,… of their administration listeners'))
+    .option(
+      'endpoints',
+      optional('nodes, as name=host:port,… of their administration listeners (subscribers: clients)'),
+    )
     .option('ca', optional("PEM file with the cluster's root certificate"))
     .option('cert', optional('PEM file with your certificate; it names cluster and role'))
     .option('key', optional('PEM file with your private key, mode 0600'))
@@ -204,6 +210,20 @@ export interface Connected {
   readonly only: (endpoint: Endpoint) => Connection;
 }
 
+/** Whether a command is to ask a node with the certificate of a subscriber's person, who cannot read the whole log. */
+export async function asksAsSubscriber(
+  flags: GlobalFlags & { readonly dataDir?: string | undefined },
+  session: Session,
+): Promise<boolean> {
+  const cert = flags.dataDir === undefined ? resolveFlags(flags, session).cert : undefined;
+  if (cert === undefined) return false;
+  const { certificatesIn } = await import('../../src/operator/credentials.js');
+  const { parseCertificate } = await import('../../src/base/x509.js');
+  return certificatesIn(cert).some((der) =>
+    parseCertificate(der).uris.some((uri) => /^taa:\/\/[^/]+\/subscriber\//.test(uri)),
+  );
+}
+
 /** Reads credentials, connects, runs `work`, closes. gRPC is loaded here, so that help and offline commands stay quick. */
 export async function withConnection<T>(
   given: GlobalFlags,
@@ -221,10 +241,12 @@ export async function withConnection<T>(
   const { notEncrypted, readCredentials } = await import('../../src/operator/credentials.js');
   const { Connection: Connecting } = await import('../../src/operator/connection.js');
   const credentials = readCredentials(files);
+  const isOfSubscriber = credentials.identity.role === 'subscriber';
+  if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
   const connect = (to: readonly Endpoint[]): Connection => {
     const cluster = credentials.identity.clusterId;
-    const connection = new Connecting({ cluster, endpoints: to, tls: credentials.tls });
+    const connection = new Connecting({ cluster, endpoints: to, tls: credentials.tls, isOfSubscriber });
     opened.push(connection);
     return connection;
   };

@@ -18,6 +18,7 @@ import { encodeReceipt } from '../verify/receipt.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { checkpointIn, provenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../operator/log-reader.js';
+import type { OwnLog } from '../operator/own-log.js';
 import { viewRecord } from './record-view.js';
 
 /** The audit log of a running node, or of a data directory. */
@@ -107,12 +108,13 @@ async function findMeasurement(
   return null;
 }
 
-/** The first leaf that was recorded at this time or later: a binary search. */
+/** The first leaf that was recorded at this time or later: a binary search. A reader that leaves out records has to find it itself. */
 export async function firstAt(
-  reader: Pick<LogSource, 'leaves'>,
+  reader: Pick<LogSource, 'leaves'> & Partial<Pick<OwnLog, 'firstAt'>>,
   time: bigint,
   size: number,
 ): Promise<number> {
+  if (reader.firstAt !== undefined) return reader.firstAt(time, size);
   let [low, high] = [0, size];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);

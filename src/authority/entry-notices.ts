@@ -11,7 +11,7 @@ import { tell } from './outbox.js';
 import type { Turn } from './turn.js';
 
 /** In the place of ids: every subscriber. */
-const EVERYBODY = 'all';
+export const EVERYBODY = 'all';
 
 /** Null: nobody. */
 const concerned = ({ kind, subscribers }: Entry): readonly string[] | 'all' | null => {

@@ -7,7 +7,7 @@ import { MAX_STEP_PEOPLE, membershipAfter, recoveryOf } from '../verify/membersh
 import { memberBody, readMember } from '../verify/membership-orders.js';
 import { MAX_MEMBERS, MAX_MEMBERSHIP_VERSION, type Membership } from '../verify/membership.js';
 import { readSignedOrder, type SignedOrder } from '../verify/orders.js';
-import { MAX_FORMER_KEYS, MAX_PEOPLE, type Person } from '../verify/people.js';
+import { MAX_FORMER_KEYS, MAX_PEOPLE, MAX_SUBSCRIBER_PEOPLE, type Person } from '../verify/people.js';
 import { readSignatures, signaturesBody, type MemberSignature } from '../verify/recovery.js';
 import { malformedState } from './errors.js';
 import { asMap, orNull, readMapOf } from './image-reading.js';
@@ -138,7 +138,7 @@ const readEvidence = (reader: CborReader): Pick<PendingMembership, 'people' | 'a
 
 export const readPeople = (reader: CborReader): PeopleState => ({
   changed: true,
-  known: reader.maps('known', readPerson, MAX_PEOPLE),
+  known: reader.maps('known', readPerson, MAX_PEOPLE + MAX_SUBSCRIBER_PEOPLE),
   appointments: reader.maps('appointments', readSignedOrder, MAX_STEP_PEOPLE),
   waiting: new Map(),
 });
@@ -146,6 +146,7 @@ export const readPeople = (reader: CborReader): PeopleState => ({
 const readPerson = (reader: CborReader): Person => ({
   name: reader.text('name'),
   role: reader.oneOf('role', roles),
+  ...(reader.has('subscriber') ? { subscriber: reader.text('subscriber') } : {}),
   spki: reader.bytes('spki'),
   suspended: reader.bool('suspended'),
   ...(reader.optionalBool('unconfirmed') === true ? { unconfirmed: true } : {}),

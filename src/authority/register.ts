@@ -93,6 +93,8 @@ export function faultOfFields(
   const person = named === null ? null : personNamed(people.known, named);
   if (person === undefined || person?.suspended === true)
     return refuse('ENTRY_NOT_ALLOWED', `${responsible} is not registered, or suspended; name somebody else`);
+  if (person?.role === 'subscriber')
+    return refuse('ENTRY_NOT_ALLOWED', `${responsible} belongs to a subscriber; name somebody of the TAA`);
   if (fields.of != null && (!register.entries.has(fields.of) || of === before?.number))
     return refuse('ENTRY_NOT_ALLOWED', `there is no entry ${of} to which it could belong`);
   if (from != null && until != null && from > until)

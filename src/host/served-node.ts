@@ -24,6 +24,7 @@ import type { CommandResult } from '../node/proposals.js';
 import { endWarnings, type CertificateEnd } from './certificate-ends.js';
 import { clockStatus } from './clock-status.js';
 import type { DiskWatch } from './disk-space.js';
+import { Holdings } from './holdings.js';
 import { LabAppends } from './lab-appends.js';
 import { noticesOf } from './served-notices.js';
 import { nodeStatus } from './node-status.js';
@@ -65,12 +66,14 @@ export class ServedNode {
     this.#register = new ServedRegister(core);
     this.#refresh = setInterval(() => this.#refreshSources(), SOURCES_REFRESH_MS);
     this.#refreshSources();
+    const log = this.#log();
     this.doors = {
       clockReading: () => clock.reading(),
       certified: () => core.canCertify() && options.serving.impairment === null,
       sessions: { open: (caller, send, end) => core.openSession(caller, send, end) },
-      log: this.#log(),
+      log,
       history: options.history,
+      holdings: new Holdings(log, options.history),
       admin: this.#admin(),
       register: this.#register,
       lab: core.options.genesis.lab

@@ -24,10 +24,11 @@ export interface AdmittedCaller {
  * Whether replicated state admits this caller; null admits. A registered person is admitted only with the registered role and key,
  * and not while suspended, unless others have yet to confirm that: then the person still reads and votes. A person who is not
  * registered may read, on the strength of a certificate of the cluster's CA, but can order nothing: every order is signed with a
- * registered key and judged at apply.
+ * registered key and judged at apply. The people of subscribers must be registered.
  * @param acts the call does more than read and submit signed orders
  */
 export function admission(authority: Authority, caller: AdmittedCaller, acts = false): Refusal | null {
+  if (caller.role === 'subscriber') return subscriberAdmission(authority, caller);
   if (caller.role !== 'client') return personAdmission(authority, caller, acts);
   const device = authority.deviceByIdentity(caller.identity);
   if (device === undefined) {
@@ -41,12 +42,27 @@ export function admission(authority: Authority, caller: AdmittedCaller, acts = f
     : null;
 }
 
+const nameIn = (identity: string): string => identity.slice(identity.lastIndexOf('/') + 1);
+
+/** Without the registered key nobody learns whether somebody has this name. */
+function subscriberAdmission(authority: Authority, { identity, spki }: AdmittedCaller): Refusal | null {
+  const person = personNamed(authority.people(), nameIn(identity));
+  if (person?.role !== 'subscriber' || !equalBytes(person.spki, spki)) {
+    const detail = 'this certificate is not registered for a subscriber; ask the operator of the TAA';
+    return { reason: 'CREDENTIAL_NOT_REGISTERED', detail };
+  }
+  if (person.suspended) return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended` };
+  return authority.isSpent(spki)
+    ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'this key was reported as compromised' }
+    : null;
+}
+
 function personAdmission(
   authority: Authority,
   { identity, role, spki }: AdmittedCaller,
   acts: boolean,
 ): Refusal | null {
-  const person = personNamed(authority.people(), identity.slice(identity.lastIndexOf('/') + 1));
+  const person = personNamed(authority.people(), nameIn(identity));
   if (person === undefined) return null;
   if (person.suspended && (acts || person.unconfirmed !== true)) {
     return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended (taactl person list)` };

@@ -1,6 +1,7 @@
 /**
  * An operator's or auditor's connection to a cluster: calls go to an endpoint that answers; commands find the leader,
- * because every node forwards them. Used by taactl and the laboratory.
+ * because every node forwards them. Used by taactl and the laboratory. The people of a subscriber make the same calls, to a service
+ * of their own.
  */
 
 import {
@@ -17,11 +18,13 @@ import { RpcError } from '../wire/rpc-error.js';
 
 /** How long a call waits for its answer before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
+/** The questions of subscribers take turns at a node. */
+const SUBSCRIBER_DEADLINE_MS = 20_000;
 
 export interface Endpoint {
   /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. */
   readonly node: string;
-  /** host:port of the administration listener. */
+  /** host:port of the administration listener; for the people of a subscriber, of the clients listener. */
   readonly address: string;
 }
 
@@ -29,11 +32,15 @@ export interface ConnectionOptions {
   readonly cluster: string;
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsMaterial;
+  /** The certificate is of the role `subscriber`. */
+  readonly isOfSubscriber?: boolean;
 }
 
 /** Without the index signature that gRPC gives every service. */
 type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
-type Methods = Named<Services['taa.v1.AdminService']> & Omit<Named<Services['taa.v1.LogService']>, 'Tail'>;
+type Methods = Named<Services['taa.v1.AdminService']> &
+  Omit<Named<Services['taa.v1.LogService']>, 'Tail'> &
+  Named<Services['taa.v1.ReportService']>;
 
 /** A method of administration or of the log that gives one answer. */
 type Method = keyof Methods;
@@ -52,24 +59,31 @@ interface Node {
   readonly admin: Clients['taa.v1.AdminService'];
   readonly log: Clients['taa.v1.LogService'];
   readonly lab: Clients['taa.v1.LabService'];
+  /** In the place of the others, for the people of a subscriber; otherwise null. */
+  readonly own: readonly [Clients['taa.v1.SubscriberService'], Clients['taa.v1.ReportService']] | null;
 }
 
 export class Connection {
   readonly cluster: string;
+  readonly isOfSubscriber: boolean;
   readonly nodes: readonly Node[];
   #turn: readonly Node[];
 
   constructor(options: ConnectionOptions) {
     this.cluster = options.cluster;
+    this.isOfSubscriber = options.isOfSubscriber ?? false;
     this.nodes = options.endpoints.map((endpoint) => {
       const server = { clusterId: options.cluster, role: 'node' as const, name: endpoint.node };
       const credentials: ChannelCredentials = clientCredentials(options.tls, server);
       const channel = channelOptions(server);
+      const open = <Name extends keyof Clients>(name: Name) =>
+        openClient(name, endpoint.address, credentials, channel);
       return {
         endpoint,
-        admin: openClient('taa.v1.AdminService', endpoint.address, credentials, channel),
-        log: openClient('taa.v1.LogService', endpoint.address, credentials, channel),
-        lab: openClient('taa.v1.LabService', endpoint.address, credentials, channel),
+        admin: open('taa.v1.AdminService'),
+        log: open('taa.v1.LogService'),
+        lab: open('taa.v1.LabService'),
+        own: this.isOfSubscriber ? [open('taa.v1.SubscriberService'), open('taa.v1.ReportService')] : null,
       };
     });
     this.#turn = this.nodes;
@@ -87,7 +101,7 @@ export class Connection {
   async call<M extends Method>(
     method: M,
     request: Request<M>,
-    deadlineMs: number = CALL_DEADLINE_MS,
+    deadlineMs: number = this.isOfSubscriber ? SUBSCRIBER_DEADLINE_MS : CALL_DEADLINE_MS,
   ): Promise<{ readonly value: Answer<M>; readonly node: string }> {
     let told = new RpcError('UNREACHABLE', 'no endpoint was given');
     for (const node of this.inTurn()) {
@@ -139,7 +153,8 @@ export class Connection {
   }
 
   close(): void {
-    for (const { admin, log, lab } of this.nodes) for (const client of [admin, log, lab]) client.close();
+    for (const { admin, log, lab, own } of this.nodes)
+      for (const client of [admin, log, lab, ...(own ?? [])]) client.close();
   }
 }
 
@@ -157,16 +172,25 @@ export const mayHaveActed = ({ reason, detail }: RpcError): boolean =>
   (reason === 'UNREACHABLE' && !NOT_SENT.test(detail));
 
 function unary<M extends Method>(
-  { admin, log }: Node,
+  { endpoint, admin, log, own }: Node,
   method: M,
   request: Request<M>,
   deadlineMs: number,
 ): Promise<Answer<M>> {
-  const client = (method in admin ? admin : log) as unknown as Record<M, Unary<M>>;
+  const client = (own ?? [admin, log]).find((each) => method in each) as Record<M, Unary<M>> | undefined;
+  if (client === undefined)
+    return Promise.reject(new RpcError('ROLE_NOT_ALLOWED', `${method} is not for this role`));
   return new Promise((resolve, reject) => {
     client[method](request, new Metadata(), { deadline: Date.now() + deadlineMs }, (error, value) => {
-      if (error !== null) reject(RpcError.from(error));
-      else resolve(value as Answer<M>);
+      const failed = error === null ? null : RpcError.from(error);
+      if (failed === null) resolve(value as Answer<M>);
+      else reject(own !== null && failed.reason === 'METHOD_UNKNOWN' ? notForSubscribers(endpoint) : failed);
     });
   });
 }
+
+const notForSubscribers = ({ address }: Endpoint): RpcError =>
+  new RpcError(
+    'METHOD_UNKNOWN',
+    `${address} does not answer subscribers; they use the address that their TSAs connect to`,
+  );

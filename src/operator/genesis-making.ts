@@ -184,7 +184,12 @@ function readAdministrator(
   trustAnchors: readonly Certificate[],
 ): GenesisAdministrator {
   const { certificate, identity, authorities: intermediates } = readCertificateFile(file);
-  if (identity.clusterId !== clusterId || identity.role === 'node' || identity.role === 'client') {
+  if (
+    identity.clusterId !== clusterId ||
+    identity.role === 'node' ||
+    identity.role === 'client' ||
+    identity.role === 'subscriber'
+  ) {
     throw new GenesisInputError(
       `${file} is of ${formatIdentity(identity)}; an administrator is a person of ${clusterId}`,
     );

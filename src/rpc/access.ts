@@ -2,7 +2,8 @@
  * Who may call what: method × listener × role. What is not listed is refused. docs/access.md is made from it.
  *
  * A client can read only what contains no data of other clients: checkpoints, consistency proofs, tiles of hashes, and the
- * receipts of its own device (checked in log-service.ts).
+ * receipts of its own device (checked in log-service.ts). The people of subscribers have a service of their own, and no call of another
+ * one: what it answers is narrowed to their subscriber (subscriber-service.ts).
  */
 
 import type { Role } from '../verify/identity.js';
@@ -14,6 +15,7 @@ export const listenerNames: readonly ListenerName[] = ['peers', 'clients', 'admi
 const nodes: readonly Role[] = ['node'];
 const clients: readonly Role[] = ['client'];
 const people: readonly Role[] = ['admin', 'operator', 'security-officer', 'auditor'];
+const subscribers: readonly Role[] = ['subscriber'];
 const everyone: readonly Role[] = [...nodes, ...clients, ...people];
 
 /** On every listener; reflection is served by a laboratory only. */
@@ -40,6 +42,23 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.LogService/GetConsistencyProof': clients,
     '/taa.v1.LogService/GetTile': clients,
     '/taa.v1.LogService/GetReceipt': clients,
+    '/taa.v1.ReportService/ListReports': [...clients, ...subscribers],
+    '/taa.v1.ReportService/GetReport': [...clients, ...subscribers],
+    '/taa.v1.SubscriberService/GetStatus': subscribers,
+    '/taa.v1.SubscriberService/GetGenesis': subscribers,
+    '/taa.v1.SubscriberService/GetClock': subscribers,
+    '/taa.v1.SubscriberService/ListClients': subscribers,
+    '/taa.v1.SubscriberService/ListSubscribers': subscribers,
+    '/taa.v1.SubscriberService/ListNotices': subscribers,
+    '/taa.v1.SubscriberService/GetNotice': subscribers,
+    '/taa.v1.SubscriberService/ListDocuments': subscribers,
+    '/taa.v1.SubscriberService/GetDocument': subscribers,
+    '/taa.v1.SubscriberService/ListAudits': subscribers,
+    '/taa.v1.SubscriberService/FindEntries': subscribers,
+    '/taa.v1.SubscriberService/GetInclusionProof': subscribers,
+    '/taa.v1.SubscriberService/GetCheckpoint': subscribers,
+    '/taa.v1.SubscriberService/GetReceipt': subscribers,
+    '/taa.v1.SubscriberService/GetBody': subscribers,
   },
   administration: {
     ...common,

@@ -2,6 +2,7 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import { taiNs } from '../time/types.js';
+import type { FindEntriesRequest__Output } from '../wire/gen/taa/v1/FindEntriesRequest.js';
 import type { ListAuditsRequest } from '../wire/gen/taa/v1/ListAuditsRequest.js';
 import type { ListAuditsRequest__Output } from '../wire/gen/taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse__Output } from '../wire/gen/taa/v1/ListAuditsResponse.js';
@@ -18,7 +19,7 @@ import type { AdminServiceDefinition } from '../wire/gen/taa/v1/AdminService.js'
 import type { Client } from '../wire/gen/taa/v1/Client.js';
 import type { GetPolicyResponse } from '../wire/gen/taa/v1/GetPolicyResponse.js';
 import type { WaitingOrder } from '../wire/gen/taa/v1/WaitingOrder.js';
-import type { ClientView, NodeDoors } from './doors.js';
+import type { ClientView, NodeDoors, SubscriberView } from './doors.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
@@ -66,9 +67,10 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
     GetPolicy: () => policyToProto(admin.policy()),
 
     ListPeople: () => ({
-      people: admin.people().map(({ name, role, spki, suspended, unconfirmed, formerKeys }) => ({
+      people: admin.people().map(({ name, role, subscriber, spki, suspended, unconfirmed, formerKeys }) => ({
         name,
         role,
+        subscriber: subscriber ?? '',
         spki,
         suspended,
         formerKeys: formerKeys.length,
@@ -80,15 +82,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       orders: admin.waitingOrders().map(waitingToProto),
     }),
 
-    ListSubscribers: () => ({
-      subscribers: admin.subscribers().map(({ id, details, contacts, acknowledged, devices }) => ({
-        subscriber: id,
-        details: details ?? new Uint8Array(0),
-        settledBefore: [...contacts],
-        acknowledgedBefore: acknowledged,
-        devices: [...devices],
-      })),
-    }),
+    ListSubscribers: () => ({ subscribers: admin.subscribers().map(subscriberToProto) }),
 
     ListNotices: (request) => {
       const subscriber = textOf('subscriber', request.subscriber, 64);
@@ -144,6 +138,14 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
   });
 }
 
+export const subscriberToProto = ({ id, details, contacts, acknowledged, devices }: SubscriberView) => ({
+  subscriber: id,
+  details: details ?? new Uint8Array(0),
+  settledBefore: [...contacts],
+  acknowledgedBefore: acknowledged,
+  devices: [...devices],
+});
+
 const waitingToProto = ({ leaf, approvedBy, approvers, until, ...order }: WaitingView): WaitingOrder => ({
   ...order,
   leafIndex: leaf,
@@ -184,7 +186,7 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
 });
 
-function clientToProto({ device, connected, lastAudit, policy }: ClientView): Client {
+export function clientToProto({ device, connected, lastAudit, policy }: ClientView): Client {
   return {
     device: device.id,
     subscriber: device.subscriber,
@@ -235,52 +237,61 @@ interface Methods {
   readonly FindEntries: LogServiceDefinition['FindEntries'];
 }
 
-export const historyHandlers = ({ log, history }: Pick<NodeDoors, 'log' | 'history'>, guard: Guard) =>
+export const historyHandlers = (doors: Pick<NodeDoors, 'log' | 'history'>, guard: Guard) =>
   unary<Methods>(guard, {
-    ListAudits: async (request) => {
-      const to = instantOf('to_tai_ns', request.toTaiNs);
-      const answer = await history.audits({
-        device: textOf('device', request.device, 128),
-        period: {
-          from: instantOf('from_tai_ns', request.fromTaiNs),
-          to: to === 0n ? NEVER : taiNs(to - 1n),
-        },
-        from: countOf('start', request.start),
-        failed: request.failed,
-        limit: pageOf(request.count, MAX_AUDITS),
-      });
-      return Buffer.from(answer.buffer, answer.byteOffset, answer.byteLength);
-    },
-
-    FindEntries: async (request) => {
-      const limit = pageOf(request.count, MAX_ENTRIES);
-      const wanted = (name: 'type' | 'node' | 'device' | 'person'): string | undefined =>
-        textOf(name, request[name], 64) || undefined;
-      const filter = {
-        type: wanted('type'),
-        node: wanted('node'),
-        device: wanted('device'),
-        person: wanted('person'),
-      };
-      const end = countOf('end', request.end) || null;
-      const start = countOf('start', request.start);
-      const { leaves, next, size } = await history.records({
-        filter,
-        start,
-        end,
-        limit,
-        newest: request.newest,
-      });
-      const entries = await entriesAt(log, request.newest ? [...leaves].reverse() : leaves);
-      const cut = leaves[request.newest ? leaves.length - entries.length : entries.length];
-      const rest = entries.length < leaves.length ? cut : next;
-      return {
-        entries: request.newest ? entries.reverse() : entries,
-        next: rest ?? 0,
-        size,
-      };
-    },
+    ListAudits: (request) => auditsAsked(doors.history, request),
+    FindEntries: (request) => entriesAsked(doors, request),
   });
+
+export async function auditsAsked(
+  history: NodeDoors['history'],
+  request: ListAuditsRequest__Output,
+): Promise<Buffer> {
+  const to = instantOf('to_tai_ns', request.toTaiNs);
+  const answer = await history.audits({
+    device: textOf('device', request.device, 128),
+    period: {
+      from: instantOf('from_tai_ns', request.fromTaiNs),
+      to: to === 0n ? NEVER : taiNs(to - 1n),
+    },
+    from: countOf('start', request.start),
+    failed: request.failed,
+    limit: pageOf(request.count, MAX_AUDITS),
+  });
+  return Buffer.from(answer.buffer, answer.byteOffset, answer.byteLength);
+}
+
+export async function entriesAsked(
+  { log, history }: Pick<NodeDoors, 'log' | 'history'>,
+  request: FindEntriesRequest__Output,
+) {
+  const limit = pageOf(request.count, MAX_ENTRIES);
+  const wanted = (name: 'type' | 'node' | 'device' | 'person'): string | undefined =>
+    textOf(name, request[name], 64) || undefined;
+  const filter = {
+    type: wanted('type'),
+    node: wanted('node'),
+    device: wanted('device'),
+    person: wanted('person'),
+  };
+  const end = countOf('end', request.end) || null;
+  const start = countOf('start', request.start);
+  const { leaves, next, size } = await history.records({
+    filter,
+    start,
+    end,
+    limit,
+    newest: request.newest,
+  });
+  const entries = await entriesAt(log, request.newest ? [...leaves].reverse() : leaves);
+  const cut = leaves[request.newest ? leaves.length - entries.length : entries.length];
+  const rest = entries.length < leaves.length ? cut : next;
+  return {
+    entries: request.newest ? entries.reverse() : entries,
+    next: rest ?? 0,
+    size,
+  };
+}
 
 function pageOf(count: number, most: number): number {
   if (count >= 1 && count <= most) return count;

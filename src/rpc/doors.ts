@@ -13,6 +13,7 @@ import type { Spread } from '../node/documents.js';
 import type { DocumentPiece } from '../node/environment.js';
 import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
 import type { People } from '../verify/people.js';
+import type { RecordedReport } from '../verify/report-receipt.js';
 import type { ClockReading } from '../time/types.js';
 import type { Complete } from '../wire/complete.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
@@ -86,6 +87,22 @@ export interface HistoryDoor {
   ): Promise<RecordAnswer & { readonly size: number }>;
 }
 
+export interface ConfirmedReport extends RecordedReport {
+  readonly leaf: number;
+  /** The hash under which its file is kept among the documents. */
+  readonly document: Uint8Array;
+  readonly confirmedBy: string;
+  readonly confirmedLeaf: number;
+}
+
+/** What the log holds for a subscriber, of any age. Both reject with CATCHING_UP while the node prepares for it. */
+export interface HoldingsDoor {
+  /** In the order in which they were made. */
+  reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
+  /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */
+  bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
+}
+
 /** The answers of AdminService that the host composes: what has a value there has a field in proto/, and no other name. */
 export type StatusMessage = Complete<GetStatusResponse__Output>;
 export type ClockMessage = Complete<GetClockResponse__Output>;
@@ -148,6 +165,7 @@ export interface NodeDoors {
   readonly sessions: SessionHost;
   readonly log: LogDoor;
   readonly history: HistoryDoor;
+  readonly holdings: HoldingsDoor;
   readonly admin: AdminDoor;
   readonly register: RegisterDoor;
   /** Null unless the genesis says that this cluster is a laboratory. */

@@ -3,6 +3,8 @@
 import { once } from 'node:events';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { bytesOf, countOf, textOf } from '../wire/fields.js';
+import type { GetCheckpointRequest__Output } from '../wire/gen/taa/v1/GetCheckpointRequest.js';
+import type { GetInclusionProofRequest__Output } from '../wire/gen/taa/v1/GetInclusionProofRequest.js';
 import type { LogServiceDefinition } from '../wire/gen/taa/v1/LogService.js';
 import type { TailRequest__Output } from '../wire/gen/taa/v1/TailRequest.js';
 import type { TailResponse } from '../wire/gen/taa/v1/TailResponse.js';
@@ -24,12 +26,7 @@ const MAX_LEVEL = 6;
 export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin'>, guard: Guard) {
   const { log } = doors;
   const answers = unary<LogServiceDefinition>(guard, {
-    GetCheckpoint: async (request, _caller, signal) => {
-      const minSize = countOf('min_size', request.minSize);
-      // What is in the log will be published, and is worth waiting for. Other leaves may never come.
-      requireSize(log, minSize);
-      return log.checkpoint(minSize, signal);
-    },
+    GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
 
     GetEntries: async (request) => {
       const start = countOf('start', request.start);
@@ -42,16 +39,7 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin'>, guard: Guar
       return { start, leaves: fitting(leaves), size: log.size() };
     },
 
-    GetInclusionProof: async (request) => {
-      const leaf = countOf('leaf_index', request.leafIndex);
-      requireLeaf(log, leaf);
-      const size = countOf('size', request.size);
-      requireSize(log, size);
-      if (size !== 0 && leaf >= size)
-        throw new MalformedMessage('size', `a tree of ${size} leaves does not hold leaf ${leaf}`);
-      const proof = await log.inclusionProof(leaf, size);
-      return { ...proof, path: [...proof.path] };
-    },
+    GetInclusionProof: (request) => proofAsked(log, request),
 
     GetConsistencyProof: async (request) => {
       const first = countOf('first_size', request.firstSize);
@@ -86,6 +74,28 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin'>, guard: Guar
       tail(log, countOf('start', request.start), call, signal, () => guard.requireAdmitted(call)),
     ),
   };
+}
+
+export async function checkpointAsked(
+  log: LogDoor,
+  request: GetCheckpointRequest__Output,
+  signal: AbortSignal,
+) {
+  const minSize = countOf('min_size', request.minSize);
+  // What is in the log will be published, and is worth waiting for. Other leaves may never come.
+  requireSize(log, minSize);
+  return log.checkpoint(minSize, signal);
+}
+
+export async function proofAsked(log: LogDoor, request: GetInclusionProofRequest__Output) {
+  const leaf = countOf('leaf_index', request.leafIndex);
+  requireLeaf(log, leaf);
+  const size = countOf('size', request.size);
+  requireSize(log, size);
+  if (size !== 0 && leaf >= size)
+    throw new MalformedMessage('size', `a tree of ${size} leaves does not hold leaf ${leaf}`);
+  const proof = await log.inclusionProof(leaf, size);
+  return { ...proof, path: [...proof.path] };
 }
 
 /** As many of the leaves as fit into one answer, at least one. */

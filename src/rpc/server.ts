@@ -28,7 +28,10 @@ import { logHandlers } from './log-service.js';
 import { judgeCallers, RenewableServerCredentials } from './member-credentials.js';
 import type { PeerTransport, SubscribeCall } from './peers.js';
 import { addReflection } from './reflection.js';
+import { reportHandlers } from './report-service.js';
+import { subscriberHandlers } from './subscriber-service.js';
 import { timeHandlers } from './time-service.js';
+import { Turns } from './turns.js';
 
 export interface ServersOptions {
   /** Port 0 takes any free one. */
@@ -124,7 +127,7 @@ function shutdown({ server, health }: Listener, graceMs: number): Promise<void> 
 /** The services of each listener, besides health and reflection. */
 const served: Readonly<Record<ListenerName, readonly ServiceName[]>> = {
   peers: ['taa.v1.ConsensusService'],
-  clients: ['taa.v1.TimeService', 'taa.v1.LogService'],
+  clients: ['taa.v1.TimeService', 'taa.v1.LogService', 'taa.v1.ReportService', 'taa.v1.SubscriberService'],
   administration: ['taa.v1.AdminService', 'taa.v1.LogService', 'taa.v1.LabService'],
 };
 
@@ -177,10 +180,14 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
     case 'peers':
       add('taa.v1.ConsensusService', consensusHandlers(options.peers, guard));
       break;
-    case 'clients':
+    case 'clients': {
+      const turns = new Turns();
       add('taa.v1.TimeService', timeHandlers(doors, guard, limits));
       add('taa.v1.LogService', logHandlers(doors, guard));
+      add('taa.v1.ReportService', reportHandlers(doors, guard, turns));
+      add('taa.v1.SubscriberService', subscriberHandlers(doors, guard, turns));
       break;
+    }
     case 'administration':
       add('taa.v1.AdminService', adminHandlers(doors, guard));
       add('taa.v1.LogService', { ...logHandlers(doors, guard), ...historyHandlers(doors, guard) });

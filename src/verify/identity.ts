@@ -5,7 +5,15 @@
  * that identities can be compared as text.
  */
 
-export const roles = ['node', 'admin', 'operator', 'security-officer', 'auditor', 'client'] as const;
+export const roles = [
+  'node',
+  'admin',
+  'operator',
+  'security-officer',
+  'auditor',
+  'client',
+  'subscriber',
+] as const;
 
 export type Role = (typeof roles)[number];
 

@@ -42,6 +42,9 @@ export {
   type ReceiptVerdict,
 } from './receipt.js';
 
+// Monthly reports: that the cluster made and confirmed this very file.
+export { verifyReport, type ReportRefusal, type VerifiedReport } from './report-receipt.js';
+
 export { opensslFiles, type OpensslFiles } from './openssl-files.js';
 
 // A moment: whether a clock was vouched for then, and whether the TSA was allowed to issue.

@@ -18,6 +18,8 @@ import type { PersonOrder } from './person-orders.js';
 export interface Person {
   readonly name: string;
   readonly role: Role;
+  /** In the role `subscriber`, and only there: opaque id of the subscriber whose data this person reads. */
+  readonly subscriber?: string;
   /** DER SubjectPublicKeyInfo of the key with which this person signs and connects. */
   readonly spki: Uint8Array;
   readonly suspended: boolean;
@@ -31,6 +33,8 @@ export type People = readonly Person[];
 
 /** In the whole life of a cluster, because names are not reused. */
 export const MAX_PEOPLE = 256;
+/** Likewise. They are counted apart, so that they never take the place of the next administrator. */
+export const MAX_SUBSCRIBER_PEOPLE = 4_096;
 /** Keys that one person may have had. */
 export const MAX_FORMER_KEYS = 64;
 
@@ -69,8 +73,8 @@ const fault = (name: PersonFault, detail: string): PeopleChange => ({ ok: false,
 
 /** The people after an order given by `by`, or why it is refused. Never throws; deterministic. */
 export function changePeople(people: People, order: PersonOrder, by: Person): PeopleChange {
-  if (order.command === 'registerPerson') {
-    return by.role === 'admin' ? registered(people, order) : notTheirs(by, 'appoints');
+  if (order.command === 'registerPerson' || order.command === 'registerSubscriberPerson') {
+    return by.role === 'admin' ? registered(people, newcomerOf(order)) : notTheirs(by, 'appoints');
   }
   const person = personNamed(people, order.name);
   if (person === undefined) return fault('PERSON_UNKNOWN', `nobody is registered as ${order.name}`);
@@ -94,10 +98,16 @@ export function changePeople(people: People, order: PersonOrder, by: Person): Pe
 const notTheirs = (by: Person, does: string): PeopleChange =>
   fault('ROLE_NOT_ALLOWED', `an order that ${does} somebody else is not for the role ${by.role}`);
 
-function registered(
-  people: People,
-  { name, role, spki }: Extract<PersonOrder, { command: 'registerPerson' }>,
-): PeopleChange {
+const newcomerOf = (order: Extract<PersonOrder, { command: `register${string}` }>): Person => ({
+  name: order.name,
+  ...('role' in order ? { role: order.role } : { role: 'subscriber', subscriber: order.subscriber }),
+  spki: order.spki,
+  suspended: false,
+  formerKeys: [],
+});
+
+function registered(people: People, newcomer: Person): PeopleChange {
+  const { name, role, spki } = newcomer;
   if (!isIdentityName(name)) return fault('PERSON_NOT_ALLOWED', 'the name is not one of an identity');
   const known = personNamed(people, name);
   if (known !== undefined) {
@@ -106,12 +116,11 @@ function registered(
       `${name} is, or was, registered as ${known.role}; a name is used once and keeps its role`,
     );
   }
-  if (people.length >= MAX_PEOPLE)
-    return fault('TOO_MANY_PEOPLE', `${MAX_PEOPLE} people were registered, which is the most`);
-  const unusable = keyRefusal(people, spki);
-  return (
-    unusable ?? { ok: true, people: [...people, { name, role, spki, suspended: false, formerKeys: [] }] }
-  );
+  const isOfSubscriber = role === 'subscriber';
+  const most = isOfSubscriber ? MAX_SUBSCRIBER_PEOPLE : MAX_PEOPLE;
+  if (people.filter((person) => (person.role === 'subscriber') === isOfSubscriber).length >= most)
+    return fault('TOO_MANY_PEOPLE', `${most} people were registered, which is the most`);
+  return keyRefusal(people, spki) ?? { ok: true, people: [...people, newcomer] };
 }
 
 function suspended(people: People, person: Person): PeopleChange {
@@ -128,12 +137,9 @@ function suspended(people: People, person: Person): PeopleChange {
 }
 
 /** Confirmed, if it is suspended. */
-const withStanding = ({ name, role, spki, formerKeys }: Person, isSuspended: boolean): Person => ({
-  name,
-  role,
-  spki,
+const withStanding = ({ unconfirmed: _lifted, ...person }: Person, isSuspended: boolean): Person => ({
+  ...person,
   suspended: isSuspended,
-  formerKeys,
 });
 
 /** The people after a suspension that others have yet to confirm. */

@@ -2,7 +2,7 @@
 
 import { oneOf, orderFormat, reason, spki, text, type OrderOf } from './order-fields.js';
 
-/** Nodes and clients are registered in other ways. */
+/** Those who run or audit the TAA. Nodes, clients and the people of subscribers are registered in other ways. */
 export const personRoles = ['admin', 'operator', 'security-officer', 'auditor'] as const;
 export type PersonRole = (typeof personRoles)[number];
 
@@ -11,6 +11,12 @@ const name = text({ min: 1, max: 64 });
 export const personOrders = {
   /** Appoints a person: from now on this key can sign the orders that the role allows. */
   registerPerson: orderFormat('registerPerson', { name, role: oneOf(personRoles), spki }),
+  /** Lets this key read what belongs to the subscriber with this opaque id. */
+  registerSubscriberPerson: orderFormat('registerSubscriberPerson', {
+    name,
+    subscriber: text({ min: 1, max: 64 }),
+    spki,
+  }),
   /** The person's orders are refused from now on, and so are the person's connections. */
   suspendPerson: orderFormat('suspendPerson', { name, reason }),
   restorePerson: orderFormat('restorePerson', { name, reason }),

@@ -17,7 +17,9 @@ import { EndingCredentials } from './ending-credentials.js';
 import type { HealthClient } from './gen/grpc/health/v1/Health.js';
 import type { AdminServiceClient } from './gen/taa/v1/AdminService.js';
 import type { LogServiceClient } from './gen/taa/v1/LogService.js';
+import type { ReportServiceClient } from './gen/taa/v1/ReportService.js';
 import type { SubscribeRequest } from './gen/taa/v1/SubscribeRequest.js';
+import type { SubscriberServiceClient } from './gen/taa/v1/SubscriberService.js';
 import type { TimeServiceClient } from './gen/taa/v1/TimeService.js';
 import type { LabAcknowledgement, LabAppend } from './lab-messages.js';
 import type { PeerMessage } from './peer-message.js';
@@ -26,6 +28,8 @@ export interface Clients {
   'taa.v1.TimeService': TimeServiceClient;
   'taa.v1.LogService': LogServiceClient;
   'taa.v1.AdminService': AdminServiceClient;
+  'taa.v1.ReportService': ReportServiceClient;
+  'taa.v1.SubscriberService': SubscriberServiceClient;
   'taa.v1.ConsensusService': Client & {
     /** `null` is a message of a kind that this version does not know. */
     Subscribe(request: SubscribeRequest): ClientReadableStream<PeerMessage | null>;

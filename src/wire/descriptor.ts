@@ -9,6 +9,8 @@ import type { HealthDefinition } from './gen/grpc/health/v1/Health.js';
 import type { AdminServiceDefinition } from './gen/taa/v1/AdminService.js';
 import type { ConsensusServiceDefinition } from './gen/taa/v1/ConsensusService.js';
 import type { LogServiceDefinition } from './gen/taa/v1/LogService.js';
+import type { ReportServiceDefinition } from './gen/taa/v1/ReportService.js';
+import type { SubscriberServiceDefinition } from './gen/taa/v1/SubscriberService.js';
 import type { TimeServiceDefinition } from './gen/taa/v1/TimeService.js';
 import {
   decodeLabAcknowledgement,
@@ -31,6 +33,8 @@ export interface Services {
   'taa.v1.TimeService': TimeServiceDefinition;
   'taa.v1.LogService': LogServiceDefinition;
   'taa.v1.AdminService': AdminServiceDefinition;
+  'taa.v1.ReportService': ReportServiceDefinition;
+  'taa.v1.SubscriberService': SubscriberServiceDefinition;
   'taa.v1.ConsensusService': {
     Subscribe: MethodDefinition<SubscribeInput, Buffer | PeerMessage, SubscribeOutput, PeerMessage | null>;
   };
@@ -68,8 +72,8 @@ function withOwnCodecs(name: ServiceName, definition: Services[ServiceName]): Se
       },
     };
   }
-  if (name === 'taa.v1.LogService') {
-    const service = definition as Services['taa.v1.LogService'];
+  if (name === 'taa.v1.LogService' || name === 'taa.v1.SubscriberService') {
+    const service = definition as Services[typeof name];
     const { responseSerialize } = service.ListAudits;
     type Response = Parameters<typeof responseSerialize>[0];
     return {

@@ -11,6 +11,9 @@ import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse
 import type { PastAudit__Output } from './gen/taa/v1/PastAudit.js';
 import { MessageWriter } from './message-writer.js';
 
+/** The longest period that a subscriber may ask for in one call. */
+export const OWN_AUDITS_DAYS = 92;
+
 /** One audit in our own types: the rows of src/history have these fields. */
 export interface PastAuditMessage {
   readonly sequence: number;

@@ -49,6 +49,7 @@ function ordered() {
   order({ command: 'deregisterClient', device: second, reason: 'a mistake' });
   order({ command: 'registerUnits', device, replaces: null, details: null });
   order({ command: 'setSubscriber', subscriber: 's-1', replaces: null, details: null, again: null });
+  order({ command: 'registerSubscriberPerson', name: 's-1-a', subscriber: 's-1', spki: newKey() });
   order({ command: 'setNoticeText', kind: 'deviceStopped', language: 'en', details: null });
   const from = taiNs(cluster.now + S);
   const toAll = { subscriber: null, site: null, until: null, details: null };

@@ -4,11 +4,12 @@ import type { Holder } from '../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { taactl, type Ran } from '../taactl/run.js';
 
-type Ports = ReadonlyMap<string, { readonly administration: number }>;
+type Ports = ReadonlyMap<string, { readonly administration: number; readonly clients?: number }>;
 
 /** The flags with the nodes' addresses and the person's identity. */
 export function connection(holder: Holder, ports: Ports): readonly string[] {
-  const endpoints = [...ports].map(([node, { administration }]) => `${node}=127.0.0.1:${administration}`);
+  const listener = holder.identity.includes('/subscriber/') ? 'clients' : 'administration';
+  const endpoints = [...ports].map(([node, port]) => `${node}=127.0.0.1:${port[listener] ?? 0}`);
   const { certificate, key, authority } = holder.files;
   return ['--endpoints', endpoints.join(','), '--ca', authority, '--cert', certificate, '--key', key];
 }

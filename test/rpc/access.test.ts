@@ -103,7 +103,8 @@ for (const listener of listenerNames) {
       const servers = await startFake(t);
       for (const [method, allowed] of Object.entries(access[listener])) {
         for (const role of roles) {
-          if (allowed.includes(role)) continue;
+          // This node is no laboratory, and serves reflection to nobody.
+          if (allowed.includes(role) || method.startsWith('/grpc.reflection.')) continue;
           servers.node.denials.length = 0;
           t.is(await reasonOf(servers, listener, method, role), 'ROLE_NOT_ALLOWED', `${role} ${method}`);
           t.is(servers.node.denials.length, 1);
@@ -119,7 +120,7 @@ test.serial('who is allowed gets past the guard', async (t) => {
   const servers = await startFake(t);
   for (const role of roles) {
     for (const listener of listenerNames) {
-      const isTold = listener !== 'peers' || role !== 'client';
+      const isTold = role !== 'subscriber' && (listener !== 'peers' || role !== 'client');
       const expected = isTold ? 'OK' : 'ROLE_NOT_ALLOWED';
       t.is(await reasonOf(servers, listener, '/grpc.health.v1.Health/Check', role), expected);
     }
@@ -128,7 +129,7 @@ test.serial('who is allowed gets past the guard', async (t) => {
   t.is(await reasonOf(servers, 'clients', '/taa.v1.LogService/GetCheckpoint', 'client'), 'OK');
   t.deepEqual(
     servers.node.denials.map(({ identity }) => identity),
-    [`taa://${clusterId}/client/someone`],
+    ['client', ...listenerNames.map(() => 'subscriber')].map((role) => `taa://${clusterId}/${role}/someone`),
   );
 });
 

@@ -119,6 +119,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         },
       },
       history: fakeHistory(leaves),
+      holdings: { reports: () => Promise.resolve([]), bodies: () => Promise.resolve([]) },
       register: {
         entries: () => Promise.resolve([]),
         documents: () => Promise.resolve([]),

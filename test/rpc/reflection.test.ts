@@ -72,7 +72,10 @@ test.serial('a laboratory lists what each listener serves, and describes it', as
   for (const method of versions) {
     for (const [listener, services] of [
       ['peers', ['taa.v1.ConsensusService']],
-      ['clients', ['taa.v1.LogService', 'taa.v1.TimeService']],
+      [
+        'clients',
+        ['taa.v1.LogService', 'taa.v1.ReportService', 'taa.v1.SubscriberService', 'taa.v1.TimeService'],
+      ],
       ['administration', ['taa.v1.AdminService', 'taa.v1.LabService', 'taa.v1.LogService']],
     ] as const) {
       const listed = await ask(fake, listener, method, { listServices: '*' });

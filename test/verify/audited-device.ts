@@ -65,6 +65,11 @@ export class AuditedDevice {
     return signGenesis(this.#keyed.genesis, this.#keyed.fixture.base.admin);
   }
 
+  /** The keys and the CA behind the genesis. */
+  get base() {
+    return this.#keyed.fixture.base;
+  }
+
   get cluster() {
     return this.#keyed.cluster;
   }

@@ -39,6 +39,7 @@ import { promoteNode } from './promote-node.js';
 import { raiseVersion } from './raise-version.js';
 import { registerClient } from './register-client.js';
 import { registerPerson } from './register-person.js';
+import { registerSubscriberPerson } from './register-subscriber-person.js';
 import { registerUnits } from './register-units.js';
 import { releaseClient } from './release-client.js';
 import { releaseClock } from './release-clock.js';
@@ -96,6 +97,7 @@ const kinds = {
   raiseVersion,
   noteForReport,
   registerPerson,
+  registerSubscriberPerson,
   suspendPerson,
   restorePerson,
   rotatePerson,

@@ -7,7 +7,7 @@ export interface Person {
    */
   'name'?: (string);
   /**
-   * Their role: admin, operator, security-officer or auditor (who can only read).
+   * Their role: admin, operator, security-officer, auditor (who can only read), or subscriber (who reads only what is its own).
    */
   'role'?: (string);
   /**
@@ -26,6 +26,10 @@ export interface Person {
    * Only one person signed the suspension where more are asked: the person still votes on orders about people.
    */
   'unconfirmed'?: (boolean);
+  /**
+   * In the role subscriber: its opaque id. Otherwise empty.
+   */
+  'subscriber'?: (string);
 }
 
 export interface Person__Output {
@@ -34,7 +38,7 @@ export interface Person__Output {
    */
   'name': (string);
   /**
-   * Their role: admin, operator, security-officer or auditor (who can only read).
+   * Their role: admin, operator, security-officer, auditor (who can only read), or subscriber (who reads only what is its own).
    */
   'role': (string);
   /**
@@ -53,4 +57,8 @@ export interface Person__Output {
    * Only one person signed the suspension where more are asked: the person still votes on orders about people.
    */
   'unconfirmed': (boolean);
+  /**
+   * In the role subscriber: its opaque id. Otherwise empty.
+   */
+  'subscriber': (string);
 }

@@ -1,0 +1,26 @@
+/** Which commands the people of a subscriber can use. The nodes would refuse the others too, but halfway and less clearly. */
+
+import { CliError, exitCodes } from './outcome.js';
+
+/** Those that ask a node. What works on files alone needs no certificate. */
+const usable: Readonly<Record<string, readonly string[]>> = {
+  client: ['list', 'show', 'history'],
+  cert: ['get'],
+  report: ['list', 'get'],
+  notice: ['list', 'show'],
+  subscriber: ['list', 'show'],
+  document: ['list', 'get'],
+  clock: ['status'],
+};
+
+/** @param words of the command, without its arguments @throws CliError denied */
+export function requireForSubscribers(words: readonly (string | number)[]): void {
+  const [group = '', command = ''] = words.map(String);
+  if (Object.hasOwn(usable, group) && usable[group]?.includes(command)) return;
+  const all = Object.entries(usable).map(([name, commands]) => `${name} ${commands.join('|')}`);
+  throw new CliError(
+    exitCodes.denied,
+    'ROLE_NOT_ALLOWED',
+    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}`,
+  );
+}

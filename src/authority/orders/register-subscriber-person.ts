@@ -1,0 +1,32 @@
+import { personOrders } from '../../verify/person-orders.js';
+import { orderPeople } from '../people.js';
+import { refuse } from '../refusals.js';
+import type { State } from '../state.js';
+import { orderKind } from './kind.js';
+
+/** Somebody who may read what belongs to one subscriber. No order is for this role, so they sign and approve nothing. */
+export const registerSubscriberPerson = orderKind(personOrders.registerSubscriberPerson, {
+  since: 6,
+  roles: ['admin'],
+  approval: 'permits',
+  record: 'person',
+  repeats: ({ name, subscriber, spki }) => ({
+    act: 'registered',
+    name,
+    role: 'subscriber',
+    subscriber,
+    spki,
+  }),
+  brings: ({ spki }) => [spki],
+  // A mistyped id would use up the name, and open the data of whoever gets that id later.
+  obey: (turn, order, given) =>
+    isKnown(turn.state, order.subscriber)
+      ? orderPeople(turn, order, given)
+      : refuse(
+          'SUBSCRIBER_UNKNOWN',
+          'it has neither devices nor contacts; taactl subscriber list shows the ids',
+        ),
+});
+
+const isKnown = ({ outbox, devices }: State, id: string): boolean =>
+  outbox.subscribers.has(id) || [...devices.values()].some(({ device }) => device.subscriber === id);

@@ -1,0 +1,126 @@
+/**
+ * What the log holds for each subscriber beside audits: reports, their notes, and the time-stamping units that its devices ever had.
+ * Replicated state forgets the older ones, and to search ten years takes long. So the history is searched once, when somebody first asks,
+ * and from then on only for what is new.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { CborMap } from '../base/cbor.js';
+import type { ConfirmedReport, HistoryDoor, HoldingsDoor, LogDoor } from '../rpc/doors.js';
+import { SEARCHED } from '../rpc/own-evidence.js';
+import { recordOf } from '../verify/audit-records.js';
+import { readReportRecord, reportConfirmedBy } from '../verify/report-receipt.js';
+import { RpcError } from '../wire/rpc-error.js';
+
+const types = ['report', 'reportConfirmed', 'reportNote', 'units'];
+const POSITIONS = 10_000;
+/** How long a question waits for the search, which goes on without it. */
+const PATIENCE_MS = 3_000;
+
+export class Holdings implements HoldingsDoor {
+  readonly #log: Pick<LogDoor, 'size' | 'entries'>;
+  readonly #history: Pick<HistoryDoor, 'records'>;
+  /** By the leaf of their record. */
+  readonly #unconfirmed = new Map<number, Omit<ConfirmedReport, 'confirmedBy' | 'confirmedLeaf'>>();
+  /** By subscriber; notes for all of them under the empty text. */
+  readonly #reports = new Map<string, ConfirmedReport[]>();
+  readonly #notes = new Map<string, Uint8Array[]>();
+  /** By device. */
+  readonly #units = new Map<string, Uint8Array[]>();
+  /** Leaves before this one are taken in. */
+  #read = 0;
+  #searching: Promise<void> | null = null;
+
+  constructor(log: Pick<LogDoor, 'size' | 'entries'>, history: Pick<HistoryDoor, 'records'>) {
+    this.#log = log;
+    this.#history = history;
+  }
+
+  async reports(subscriber: string): Promise<readonly ConfirmedReport[]> {
+    await this.#current();
+    return [...(this.#reports.get(subscriber) ?? [])].sort((a, b) => a.leaf - b.leaf);
+  }
+
+  async bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]> {
+    await this.#current();
+    return [
+      ...['', subscriber].flatMap((id) => this.#notes.get(id) ?? []),
+      ...devices.flatMap((id) => this.#units.get(id) ?? []),
+    ];
+  }
+
+  /** @throws RpcError CATCHING_UP */
+  async #current(): Promise<void> {
+    const size = this.#log.size();
+    const late = delay(PATIENCE_MS, 'late', { ref: false });
+    while (this.#read < size) {
+      this.#searching ??= this.#search(size).finally(() => (this.#searching = null));
+      if ((await Promise.race([this.#searching, late])) === 'late')
+        throw new RpcError('CATCHING_UP', 'this node is still looking for the reports in its log');
+    }
+  }
+
+  async #search(size: number): Promise<void> {
+    while (this.#read < size) {
+      const end = Math.min(size, this.#read + SEARCHED);
+      for (const index of await this.#placesUntil(end)) {
+        await this.#takeAt(index);
+        this.#read = index + 1;
+      }
+      this.#read = end;
+    }
+  }
+
+  /** Ascending. */
+  async #placesUntil(end: number): Promise<readonly number[]> {
+    const pages: (readonly number[])[] = [];
+    for (const type of types)
+      for (let start: number | null = this.#read; start !== null;) {
+        const question = { filter: { type }, start, end, limit: POSITIONS, newest: false };
+        const page: Awaited<ReturnType<HistoryDoor['records']>> = await this.#history.records(question);
+        pages.push(page.leaves);
+        start = page.next;
+      }
+    return pages.flat().sort((a, b) => a - b);
+  }
+
+  async #takeAt(index: number): Promise<void> {
+    const record = await this.#recordAt(index);
+    // A cluster of one node announces its report in the next leaf, of the same entry: that is all the confirmation there will be.
+    const isLast = index + 1 === this.#log.size();
+    const next = record.get('type') === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
+    this.#take(index, record);
+    if (next !== null) this.#confirm(index + 1, next);
+  }
+
+  async #recordAt(index: number): Promise<CborMap> {
+    const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);
+    return recordOf(leaf) ?? new Map();
+  }
+
+  #take(leaf: number, record: CborMap): void {
+    const [type, details, document] = [record.get('type'), record.get('details'), record.get('document')];
+    const report = readReportRecord(record);
+    if (report !== null && document instanceof Uint8Array)
+      this.#unconfirmed.set(leaf, { ...report, hash: kept(report.hash), leaf, document: kept(document) });
+    this.#confirm(leaf, record);
+    if (!(details instanceof Uint8Array)) return;
+    if (type === 'units') add(this.#units, record.get('device'), kept(details));
+    if (type === 'reportNote') add(this.#notes, record.get('subscriber'), kept(details));
+  }
+
+  #confirm(confirmedLeaf: number, record: CborMap): void {
+    const said = reportConfirmedBy(record);
+    const report = said === null ? undefined : this.#unconfirmed.get(said.report);
+    if (said === null || report === undefined) return;
+    this.#unconfirmed.delete(report.leaf);
+    add(this.#reports, report.subscriber, { ...report, confirmedBy: said.node, confirmedLeaf });
+  }
+}
+
+/** A copy: a view would keep the whole bundle of its leaf in memory. */
+const kept = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+
+function add<T>(lists: Map<string, T[]>, key: unknown, item: T): void {
+  if (typeof key === 'string') lists.set(key, [...(lists.get(key) ?? []), item]);
+}
