@@ -21,7 +21,9 @@ function definitions() {
   const { Root } = createRequire(loader)('protobufjs');
   const all = new Root();
   all.resolvePath = (_origin, name) => join(root, 'proto', name);
-  return JSON.stringify(all.loadSync('taa/v1/time.proto').toJSON());
+  return JSON.stringify(
+    all.loadSync(['time', 'audit', 'report'].map((name) => `taa/v1/${name}.proto`)).toJSON(),
+  );
 }
 
 const embeddedDefinitions = {

@@ -143,13 +143,13 @@ const isNoDirectory = (error: unknown): boolean =>
  * Sorted, without hidden files and those that a crash left unfinished. Empty for a missing directory, or a file.
  * @throws SdkError
  */
-function namesIn(directory: string): string[] {
+export function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory)
       .filter((name) => !name.startsWith('.') && !name.endsWith(UNFINISHED))
       .sort();
   } catch (error) {
     if (isMissing(error) || isNoDirectory(error)) return [];
-    throw new SdkError('STORE_UNUSABLE', `certificates cannot be read: ${String(error)}`, { cause: error });
+    throw new SdkError('STORE_UNUSABLE', `the store cannot be read: ${String(error)}`, { cause: error });
   }
 }

@@ -10,6 +10,7 @@ import { rememberingVerifier } from '../base/known-signatures.js';
 import { endWarning } from '../verify/certificate-end.js';
 import { CertificateStore } from './certificate-store.js';
 import { probeDirectory } from './durable-file.js';
+import { FailureStore, failureOf } from './failure-store.js';
 import { DisciplinedClock } from './core/disciplined-clock.js';
 import type { ServedTime } from './core/disciplined-clock.js';
 import type {
@@ -20,10 +21,11 @@ import type {
   Connection,
   ErrorNotice,
   OwnReading,
+  VerdictEvent,
   VerifiedCertificate,
 } from './core/events.js';
 import type { LocalClocks, Permission, Stop } from './core/interlock.js';
-import { readReceiptOf, verifyClaim } from './core/receipts.js';
+import { readReceiptOf, subscriberIn, verifyClaim } from './core/receipts.js';
 import { ClientSession } from './core/session.js';
 import { OwnClock } from './own-clock.js';
 import { SdkError, sdkErrorCode } from './errors.js';
@@ -32,18 +34,20 @@ import { Listeners } from './listeners.js';
 import type { ClientState, Listener, TsaClientEvents } from './listeners.js';
 import { MissedCertificates } from './missed-certificates.js';
 import { NewestCertificate } from './newest-certificate.js';
-import type { SessionStream } from './node-channel.js';
+import type { NodeChannel, SessionStream } from './node-channel.js';
 import { NoticeBox } from './notice-box.js';
 import { FIRST_SURVEY_MS, Nodes } from './nodes.js';
 import { checkOptions } from './options.js';
 import type { CheckedOptions, ConnectOptions } from './options.js';
 import { untilPermitted } from './permission-wait.js';
+import { fetchReport, type Report } from './reports.js';
 import { SoleUse } from './sole-use.js';
 import { StopStore } from './stop-store.js';
 import { StoreLock } from './store-lock.js';
 import { TICK_MS, everyTick } from './ticks.js';
 import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
 import { NS_PER_MS, durNs } from '../time/types.js';
+import { formatUtcOf } from '../time/utc-label.js';
 
 /**
  * The other nodes are asked for their distance and whether they can certify: for the first time at a random moment of the second such
@@ -66,6 +70,7 @@ export class TsaClient {
   readonly #streams = new Map<number, SessionStream>();
   readonly #stops: StopStore;
   readonly #certificates: CertificateStore;
+  readonly #failures: FailureStore;
   readonly #missed: MissedCertificates;
   readonly #use: SoleUse;
   readonly #newest: NewestCertificate;
@@ -81,6 +86,9 @@ export class TsaClient {
   /** The last error since the interlock was open: usually the reason why it is closed. */
   #lastError: ErrorNotice | null = null;
   #closed = false;
+  readonly #ended = new AbortController();
+  /** One after the other: two may be for the same file. */
+  #lastReport: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | null = null;
   /** Writes in progress; `close` waits for them. */
   readonly #writing = new Set<Promise<void>>();
@@ -92,6 +100,7 @@ export class TsaClient {
     makeStore(options.store);
     this.#stops = new StopStore(options.store, options.cluster);
     this.#certificates = new CertificateStore(options.store, options);
+    this.#failures = new FailureStore(options.store);
     this.#newest = new NewestCertificate(this.#certificates, options.trust, this.#tellError);
     this.#missed = new MissedCertificates({
       store: this.#certificates,
@@ -174,6 +183,31 @@ export class TsaClient {
     return untilPermitted(waited, timeoutMs);
   }
 
+  /**
+   * Fetches a monthly report of this device's subscriber, verifies it and stores it: call it on the notice `reportMade`.
+   * @param month in UTC, e.g. 2026-11
+   * @param number of the report; by default the newest that the node has
+   * @throws SdkError NOT_FOUND if there is none; VERIFICATION_FAILED, STORE_UNUSABLE; a retryable one if no node gave it in five attempts
+   */
+  report(month: string, number?: number): Promise<Report> {
+    const { store, trust } = this.#options;
+    const subscriber = (): string | null => {
+      const certificate = this.lastCertificate();
+      return certificate && subscriberIn(certificate.receipt, trust, verifier);
+    };
+    const deps = {
+      store,
+      trust,
+      verifier,
+      subscriber,
+      nodes: this.#reportSources,
+      closed: this.#ended.signal,
+    };
+    const fetching = this.#lastReport.then(() => fetchReport(deps, month, number ?? null));
+    this.#lastReport = fetching.catch(() => undefined);
+    return fetching;
+  }
+
   /** Adds a listener. Listeners are called synchronously: one that blocks delays the answers to probes. */
   on<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): this {
     this.#listeners.add(event, listener);
@@ -196,6 +230,7 @@ export class TsaClient {
 
   async #close(): Promise<void> {
     this.#closed = true;
+    this.#ended.abort();
     this.#handle({ kind: 'close' });
     for (const timer of this.#timers) clearInterval(timer);
     clearTimeout(this.#nextSurvey);
@@ -205,6 +240,7 @@ export class TsaClient {
     while (this.#writing.size > 0) await Promise.all(this.#writing);
     await this.#use.close();
     this.#nodes.close();
+    await this.#lastReport;
   }
 
   // ---- running -----------------------------------------------------------------------------------------------------
@@ -347,6 +383,29 @@ export class TsaClient {
     );
   }
 
+  #storeFailure(verdict: VerdictEvent): void {
+    const time = this.now();
+    const utc = time.state === 'unsynchronised' ? new Date().toISOString() : formatUtcOf(time);
+    const failure = failureOf(verdict, utc);
+    if (failure === null) return;
+    this.#write(this.#failures.store(failure), undefined, (cause) => {
+      const detail = `a failed audit could not be noted in ${this.#failures.directory}: ${String(cause)}`;
+      this.#tellError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
+    });
+  }
+
+  /** The node of the session first: its notice may be ahead of the others. */
+  readonly #reportSources = () => {
+    const first = this.#connection.kind === 'connected' ? [this.#connection.node] : [];
+    const names = new Set([...first, ...this.#options.endpoints.map(({ node }) => node)]);
+    return [...names].map(
+      (node) => (request: Parameters<NodeChannel['reportPart']>[0]) =>
+        this.#closed
+          ? Promise.reject(new SdkError('CANCELLED', 'the client was closed'))
+          : this.#nodes.channelTo(node).reportPart(request),
+    );
+  };
+
   async #receiptOf(device: string, sequence: number): Promise<Uint8Array | null> {
     if (this.#connection.kind !== 'connected' || this.#closed)
       throw new SdkError('UNREACHABLE', 'there is no session', { retryable: true });
@@ -392,6 +451,7 @@ export class TsaClient {
         break;
       case 'verdict':
         this.#missed.told(notice.verdict.outcome);
+        this.#storeFailure(notice.verdict);
         break;
       case 'connection':
         this.#connection = notice.connection;

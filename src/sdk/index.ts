@@ -35,6 +35,9 @@ export type { OutcomeMessage as AuditOutcome } from '../wire/messages.js';
 export type { ServedTime } from './core/disciplined-clock.js';
 export { CertificateStore } from './certificate-store.js';
 export type { StoredReceipt } from './certificate-store.js';
+export { FailureStore } from './failure-store.js';
+export type { StoredFailure } from './failure-store.js';
+export type { Report } from './reports.js';
 export { SdkError } from './errors.js';
 export type { SdkErrorCode } from './errors.js';
 export {

@@ -10,6 +10,8 @@ import type { Clients } from '../wire/clients.js';
 import { serviceDefinition } from '../wire/descriptor.js';
 import type { GetReceiptRequest } from '../wire/gen/taa/v1/GetReceiptRequest.js';
 import type { GetReceiptResponse__Output } from '../wire/gen/taa/v1/GetReceiptResponse.js';
+import type { GetReportRequest } from '../wire/gen/taa/v1/GetReportRequest.js';
+import type { GetReportResponse__Output } from '../wire/gen/taa/v1/GetReportResponse.js';
 import type { SessionRequest as ProtoRequest } from '../wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse__Output as ProtoResponse } from '../wire/gen/taa/v1/SessionResponse.js';
 import { requestToProto, responseFromProto, timeRequestToProto } from '../wire/mapping.js';
@@ -36,6 +38,8 @@ export interface SessionListener {
 /** Errors that did not come from the node: they say nothing about its distance. */
 const unanswered: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
 const QUESTION_DEADLINE_MS = 2_000;
+/** Questions for reports take turns at a node. */
+const REPORT_DEADLINE_MS = 20_000;
 /** The audit has no certificate, or none yet. */
 const withoutCertificate: readonly string[] = ['NOT_FOUND', 'NOT_YET_PUBLISHED'];
 
@@ -117,6 +121,23 @@ export class NodeChannel {
         request,
         { deadline },
         answered,
+      );
+    });
+  }
+
+  /** One part of a monthly report. @throws RpcError */
+  reportPart(request: GetReportRequest): Promise<GetReportResponse__Output> {
+    const { path, requestSerialize, responseDeserialize } =
+      serviceDefinition('taa.v1.ReportService').GetReport;
+    const options = { deadline: Date.now() + REPORT_DEADLINE_MS };
+    return new Promise((resolve, reject) => {
+      this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        options,
+        (error, part) => (part === undefined ? reject(RpcError.from(error)) : resolve(part)),
       );
     });
   }

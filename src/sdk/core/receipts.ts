@@ -33,6 +33,10 @@ export function readReceipt(
   return certificateOf(verified(receipt, trust, verifier).statement, receipt);
 }
 
+/** Opaque id of the subscriber whom a certificate names. @throws ReceiptRefusedError */
+export const subscriberIn = (receipt: Uint8Array, trust: BundleTrust, verifier: SignatureVerifier): string =>
+  verified(receipt, trust, verifier).statement.audited.subscriber;
+
 /**
  * Verifies a receipt that was fetched later, by the number of its audit.
  * @throws ReceiptRefusedError also when it is of another audit

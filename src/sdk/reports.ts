@@ -1,0 +1,115 @@
+/** The monthly report of the device's subscriber: fetched from any node that has it, verified by its receipt, and kept in the store. */
+
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { hexOf } from '../base/bytes.js';
+import type { SignatureVerifier } from '../base/crypto.js';
+import { formatMonth, parseMonth } from '../time/month.js';
+import type { BundleTrust } from '../verify/certificate-bundle.js';
+import { verifyReport } from '../verify/report-receipt.js';
+import { collectReport } from '../wire/report-parts.js';
+import { RpcError } from '../wire/rpc-error.js';
+import { writeDurably } from './durable-file.js';
+import { SdkError } from './errors.js';
+
+/** All devices of a subscriber get the notice at once, and the file takes some seconds to every node. */
+const ROUNDS = 5;
+const PAUSE_MS = 1_000;
+
+/** A monthly report that the cluster made and confirmed. */
+export interface Report {
+  /** Opaque id. */
+  readonly subscriber: string;
+  /** In UTC, e.g. 2026-11. */
+  readonly month: string;
+  /** 1, and one more for each correction. */
+  readonly number: number;
+  /** Of `bytes`, hexadecimal: the pages of the report print it. */
+  readonly sha256: string;
+  /** The report itself, CBOR. */
+  readonly bytes: Uint8Array;
+  readonly receipt: Uint8Array;
+  /** Where `bytes` are stored; the receipt has the same name with `.receipt`. */
+  readonly file: string;
+}
+
+export interface ReportsDeps {
+  readonly store: string;
+  readonly trust: BundleTrust;
+  readonly verifier: SignatureVerifier;
+  /** One for each node, in the order in which they are asked. */
+  readonly nodes: () => readonly Parameters<typeof collectReport>[0][];
+  /** As the device's certificates name it; null before it has one. */
+  readonly subscriber: () => string | null;
+  readonly closed: AbortSignal;
+}
+
+/** @param number null: the newest @throws SdkError */
+export async function fetchReport(deps: ReportsDeps, month: string, number: number | null): Promise<Report> {
+  if (typeof month !== 'string' || parseMonth(month) === null)
+    throw new SdkError('OPTIONS_INVALID', 'the month of a report is written like 2026-11');
+  if (number !== null && !(Number.isInteger(number) && number >= 1 && number < 2 ** 32))
+    throw new SdkError('OPTIONS_INVALID', 'the number of a report is a whole number from 1');
+  for (let round = 1; ; round += 1) {
+    const errors: SdkError[] = [];
+    for (const ask of deps.nodes()) {
+      const found = await fromNode(deps, ask, month, number).catch(errorOf);
+      if (deps.closed.aborted) throw new SdkError('CANCELLED', 'the client was closed');
+      if (!(found instanceof SdkError)) return stored(found);
+      errors.push(found);
+    }
+    const error = mostTelling(errors);
+    if (!error.retryable || round === ROUNDS) throw error;
+    const pause = PAUSE_MS * round * (0.5 + Math.random());
+    await delay(pause, undefined, { signal: deps.closed }).catch(() => undefined);
+  }
+}
+
+async function fromNode(
+  { store, trust, verifier, subscriber: own }: ReportsDeps,
+  ask: Parameters<typeof collectReport>[0],
+  month: string,
+  wanted: number | null,
+): Promise<Report> {
+  const { bytes, receipt } = await collectReport(ask, month, wanted ?? 0);
+  const verdict = verifyReport(bytes, receipt, trust, verifier);
+  if (!verdict.ok) throw new SdkError('VERIFICATION_FAILED', `the report on ${month}: ${verdict.message}`);
+  const { subscriber, number, hash } = verdict;
+  if (
+    formatMonth(verdict.month) !== month ||
+    number !== (wanted ?? number) ||
+    subscriber !== (own() ?? subscriber)
+  )
+    throw new SdkError('VERIFICATION_FAILED', `a node gave another report than the one on ${month}`);
+  const file = join(store, 'reports', `${month}-${number}.cbor`);
+  return { subscriber, month, number, sha256: hexOf(hash), bytes, receipt, file };
+}
+
+function errorOf(cause: unknown): SdkError {
+  if (cause instanceof SdkError) return cause;
+  const { reason, detail } = RpcError.from(cause);
+  return new SdkError(reason, detail, { cause });
+}
+
+/** A forgery first. Then a node that answered and may have the report soon; one that is lost says nothing about it. */
+function mostTelling(errors: readonly SdkError[]): SdkError {
+  const answered = errors.filter(({ code }) => code !== 'UNREACHABLE' && code !== 'DEADLINE_EXCEEDED');
+  return (
+    answered.find(({ code }) => code === 'VERIFICATION_FAILED') ??
+    answered.find(({ retryable }) => retryable) ??
+    answered[0] ??
+    errors[0] ??
+    new SdkError('UNREACHABLE', 'there is no node')
+  );
+}
+
+/** The report last: where it is, so is its receipt. */
+async function stored(report: Report): Promise<Report> {
+  try {
+    await writeDurably(`${report.file}.receipt`, report.receipt);
+    await writeDurably(report.file, report.bytes);
+    return report;
+  } catch (cause) {
+    throw new SdkError('STORE_UNUSABLE', `${report.file} cannot be written: ${String(cause)}`, { cause });
+  }
+}
