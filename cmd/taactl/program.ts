@@ -11,6 +11,7 @@ import { caCommands } from './ca.js';
 import { certCommands } from './cert.js';
 import { clientCommands } from './client.js';
 import { clockCommands } from './clock.js';
+import { complianceCommands } from './compliance.js';
 import { noticeCommands } from './notice.js';
 import { keyCommands } from './key.js';
 import { documentCommands } from './document.js';
@@ -104,6 +105,7 @@ export function commandTree(version: string, session: Session): Argv {
     registerCommands,
     documentCommands,
     practiceCommands,
+    complianceCommands,
     recoveryCommands,
     reportCommands,
     auditCommands,

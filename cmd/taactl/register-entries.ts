@@ -65,8 +65,12 @@ function known(entry: RegisterEntry__Output): KnownEntry {
 
 export async function entriesOf({ connection }: Connected): Promise<readonly KnownEntry[]> {
   await connection.askNewest();
-  return (await connection.call('ListEntries', {})).value.entries.map(known);
+  return entriesIn(connection);
 }
+
+/** Of the node that is asked first. */
+export const entriesIn = async (connection: Connected['connection']): Promise<readonly KnownEntry[]> =>
+  (await connection.call('ListEntries', {})).value.entries.map(known);
 
 /** @throws CliError */
 export async function entryNumbered(connected: Connected, number: number): Promise<KnownEntry> {

@@ -129,6 +129,23 @@ groups:
           summary: 'Orders of {{ $labels.job }} that wait for another signature: {{ $value }}. See taactl approval list.'
           runbook: docs/troubleshooting.md#when-something-is-wrong
 
+      # One alert, not eighty on the first day.
+      - alert: TaaCriteriaNotMet
+        expr: max by (job) (taa_compliance_rows{colour="red"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'Criteria for which {{ $labels.job }} has no evidence: {{ $value }}. See taactl compliance status.'
+          runbook: docs/troubleshooting.md#alarms
+      # Route it by its label "responsible".
+      - alert: TaaEntryDue
+        expr: max by (job, entry, kind, responsible, colour) (taa_compliance_due_entry) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'Entry {{ $labels.entry }} of the register ({{ $labels.kind }}) is {{ $labels.colour }}. See taactl register show {{ $labels.entry }}.'
+          runbook: docs/troubleshooting.md#alarms
+
       # The limits at which the node itself begins to warn, and to raise alarms.
       - alert: TaaCertificateEnds
         expr: taa_node_certificate_left_days < 60 and taa_node_certificate_left_days >= 30

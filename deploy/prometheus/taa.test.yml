@@ -7,6 +7,8 @@ tests:
     input_series:
       - { series: 'up{job="taa",instance="tokyo"}', values: '1x120' }
       - { series: 'taa_node_waiting_orders{job="taa",instance="tokyo"}', values: '0x120' }
+      - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="red"}', values: '0x120' }
+      - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="amber"}', values: '1x120' }
       - { series: 'taa_raft_has_leader{job="taa",instance="tokyo"}', values: '1x120' }
       - { series: 'taa_raft_role{job="taa",instance="tokyo",role="leader"}', values: '1x120' }
       - { series: 'taa_clock_state{job="taa",instance="tokyo",state="synchronised"}', values: '1x120' }
@@ -124,6 +126,8 @@ tests:
       - { alertname: TaaCertificateEndsSoon, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOrderWaits, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaCriteriaNotMet, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaEntryDue, eval_time: 2h, exp_alerts: [] }
 
   - name: Prometheus was given no node
     interval: 1m
@@ -384,3 +388,34 @@ tests:
             exp_annotations:
               summary: 'Orders of taa that wait for another signature: 1. See taactl approval list.'
               runbook: docs/troubleshooting.md#when-something-is-wrong
+
+  - name: the paper of a building has expired
+    interval: 1m
+    input_series:
+      - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="red"}', values: '1x90' }
+      - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="amber"}', values: '5x90' }
+      - series: 'taa_compliance_due_entry{job="taa",instance="tokyo",entry="7",kind="fire-alarm",responsible="facilities",colour="red"}'
+        values: '1x90'
+    alert_rule_test:
+      - alertname: TaaCriteriaNotMet
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: taa, severity: warning }
+            exp_annotations:
+              summary: 'Criteria for which taa has no evidence: 1. See taactl compliance status.'
+              runbook: docs/troubleshooting.md#alarms
+      - alertname: TaaEntryDue
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels:
+              {
+                job: taa,
+                severity: warning,
+                entry: '7',
+                kind: fire-alarm,
+                responsible: facilities,
+                colour: red,
+              }
+            exp_annotations:
+              summary: 'Entry 7 of the register (fire-alarm) is red. See taactl register show 7.'
+              runbook: docs/troubleshooting.md#alarms

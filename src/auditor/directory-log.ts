@@ -3,12 +3,13 @@
 import { Ledger } from '../audit/ledger.js';
 import type { LedgerImage } from '../audit/storage.js';
 import type { DetachedBody } from '../audit/types.js';
+import type { Authority } from '../authority/api.js';
 import { restoreAuthority } from '../authority/authority.js';
 import { statementCodec } from '../authority/statements.js';
 import { asked, Backup, isBackup, openForInspection } from '../store/index.js';
 import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { verifyGenesis } from '../verify/genesis.js';
+import { verifyGenesis, type Genesis } from '../verify/genesis.js';
 import { encodeMembershipSteps } from '../verify/membership-chain.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { copyInto, requireDataDirectory } from './directory-audit.js';
@@ -25,7 +26,15 @@ const PAGE = 256;
 export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
 
 /** With the devices on the register, because people know their names and the log only ids. */
-type CopiedLog = DirectoryLog & { readonly devices: readonly NamedDevice[] };
+interface CopiedLog extends DirectoryLog {
+  readonly devices: readonly NamedDevice[];
+  /** The state at the end of the log. */
+  readonly authority: Authority;
+  readonly genesis: Genesis;
+  readonly genesisFile: Uint8Array;
+  /** Size of the newest checkpoint; 0 without one. */
+  readonly published: number;
+}
 interface NamedDevice {
   readonly device: string;
   readonly identity: string;
@@ -79,7 +88,12 @@ async function logIn(directory: Stored): Promise<CopiedLog> {
   const { size } = ledger;
   const read = (start: number, count: number): Promise<readonly Uint8Array[]> =>
     asked((done) => ledger.leaves(start, Math.min(count, size - start), done));
+  const newest = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
   return {
+    authority,
+    genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
+    genesisFile: directory.genesis,
+    published: newest === null ? 0 : checkpointIn(newest).size,
     devices: authority.devices().map(({ id, identity }) => ({ device: id, identity })),
     size: () => Promise.resolve(size),
     page: async (start, count) => (start < size ? await read(start, count) : []),

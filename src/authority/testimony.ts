@@ -622,7 +622,7 @@ function readCount(reader: CborReader): number {
   return count;
 }
 
-const readNoticeSent = (reader: CborReader): NoticeSent => ({
+export const readNoticeSent = (reader: CborReader): NoticeSent => ({
   subscriber: reader.text('subscriber', { min: 1, max: 64 }),
   details: reader.bytes('details', { length: 32 }),
   contact: reader.uint('contact', 255),

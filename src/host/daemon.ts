@@ -29,6 +29,7 @@ import { ClockEventCounts } from './clock-counts.js';
 import { isLeapListApproved } from './clock-status.js';
 import { certificateEnds, EndsTeller, type CertificateEnd } from './certificate-ends.js';
 import { ClockRecords, collectEvents } from './clock-records.js';
+import { ComplianceWatch, lookAt } from './compliance-watch.js';
 import type { NodeConfig, StoreUpkeep } from './config.js';
 import { issuingFilesIn, openCredentials } from './credentials.js';
 import { contentsOf, CredentialsRenewal } from './credentials-renewal.js';
@@ -255,6 +256,7 @@ async function serve(
     indexedLog((start, count) => asked((done) => core.ledger.leaves(start, count, done)), history, size),
   );
   const backups = new BackupRecords(config.dataDirectory, core);
+  const compliance = new ComplianceWatch(lookAt(core, history), notifier);
   const render = (): Promise<string> => {
     const reading = world.clock.reading();
     const { host } = records;
@@ -280,6 +282,7 @@ async function serve(
         hostFindings: host.findings.map(({ code }) => code),
       },
       lanes: world.network.statistics(),
+      compliance: compliance.last,
     });
   };
   const stopCore = (): Promise<void> => new Promise((resolve) => core.stop(resolve));
@@ -289,6 +292,7 @@ async function serve(
     serving.close();
     reports.close();
     backups.close();
+    compliance.close();
     served.close();
     leap.close();
     records.close();

@@ -17,6 +17,7 @@ import { clockMetrics, type ClockSnapshot } from './clock-metrics.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { DiskSpace } from './disk-space.js';
 import { sitesToKeep } from './node-status.js';
+import { complianceMetrics, type Compliance } from './compliance-watch.js';
 import { flag, forEach, seconds, type Pulled, type Sample } from './pulled-metric.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */
@@ -48,6 +49,7 @@ export interface MetricsSnapshot {
   readonly sessions: number;
   readonly arrivals: ArrivalCounts;
   readonly lanes: readonly PeerLaneStatistics[];
+  readonly compliance: Compliance | null;
 }
 
 /** The part that the node's core knows. */
@@ -158,6 +160,7 @@ const pulled: Pulled<MetricsSnapshot> = {
     ({ devices: { oldestCertificate: age } }) => (age === null ? [] : [[{}, seconds(age)]]),
   ],
   taa_node_waiting_orders: ['Orders that wait for more signatures.', ({ waitingOrders }) => waitingOrders],
+  ...complianceMetrics,
   taa_rpc_sessions: ['Open client sessions on this node.', ({ sessions }) => sessions],
   taa_rpc_arriving_sessions: [
     'Clients until the verdict of their first audit (`entering`, at most 16), and those that wait to be let in.',

@@ -50,7 +50,11 @@ export async function sendDocument(connection: Connection, { salt, bytes, hash }
 }
 
 /** @throws RpcError NOT_FOUND, and if no node gives the contents that the hash names */
-export async function fetchDocument(connection: Connection, hash: Uint8Array): Promise<Uint8Array> {
+export const fetchDocument = async (connection: Connection, hash: Uint8Array): Promise<Uint8Array> =>
+  (await fetchSalted(connection, hash)).bytes;
+
+/** The same with its salt, by which others can check it. */
+export async function fetchSalted(connection: Connection, hash: Uint8Array): Promise<Omit<Document, 'hash'>> {
   const parts: Uint8Array[] = [];
   for (let at = 0; ;) {
     const { salt, size, data } = (await connection.call('GetDocument', { hash, at }, ANSWER_MS)).value;
@@ -58,7 +62,8 @@ export async function fetchDocument(connection: Connection, hash: Uint8Array): P
     at += data.length;
     if (at < Number(size) && data.length > 0) continue;
     const bytes = concat(parts);
-    if (hexOf(sha256(concat([new Uint8Array(salt), bytes]))) === hexOf(hash)) return bytes;
+    if (hexOf(sha256(concat([new Uint8Array(salt), bytes]))) === hexOf(hash))
+      return { salt: new Uint8Array(salt), bytes };
     throw new RpcError(
       'NOT_FOUND',
       'the contents that this node has are not what the hash names; ask another node',

@@ -34,6 +34,8 @@ export interface EntryKindInfo {
   readonly tells: readonly Told[];
   /** Who may read its documents, unless it says otherwise. */
   readonly readers: Readers;
+  /** The criteria ask for one at all times. Otherwise only when there is cause for it. */
+  readonly needed: boolean;
   /** Rows of the accreditation criteria; H: the obligation in a heading. */
   readonly rows: readonly string[];
 }
@@ -56,6 +58,7 @@ const paper = (
   days: YEAR,
   tells: ['responsible'],
   readers: 'auditors',
+  needed: true,
   rows,
   ...more,
 });
@@ -90,7 +93,7 @@ const kinds = {
   'continuity-plan': paper('Business continuity plan', '事業継続計画', ['O3.6', 'O8 H']),
   'spare-equipment': paper('Spare equipment', '予備機の確保状況', ['O8.3']),
   'confidentiality-rules': paper('Rules for confidential information', '機密情報管理規定', ['O4 H', 'O4.1']),
-  'personal-data-rules': paper('Rules for personal data', '個人情報管理規定', ['O4 H', 'O4.2', 'D2.5']),
+  'personal-data-rules': paper('Rules for personal data', '個人情報管理規定', ['O4 H', 'O4.2']),
   'record-keeping': paper('How audit records are kept', '時刻監査記録保管方法・体制', ['T4', 'O7 H']),
   'audit-rules': paper('Rules for business audits', '監査実施要綱', ['O6 H', 'O6.1', 'O6.2']),
   liability: paper('Liability and disclaimers', '賠償責任・免責事項', ['O2 H', 'O2.1', 'O2.2', 'D1.6'], {
@@ -99,9 +102,14 @@ const kinds = {
   'terms-of-service': paper('Terms of service', 'サービス約款', ['O1 H', 'O5 H', 'D1.10'], {
     readers: 'everybody',
   }),
-  'subscriber-information': paper('Information for subscribers', '加入者向け説明資料', ['D2.1', 'D2.4'], {
-    readers: 'subscribers',
-  }),
+  'subscriber-information': paper(
+    'Information for subscribers',
+    '加入者向け説明資料',
+    ['D2.1', 'D2.4', 'D2.5'],
+    {
+      readers: 'subscribers',
+    },
+  ),
   'management-information': paper('Management information', '経営情報', ['D2.6'], { readers: 'subscribers' }),
   contract: paper('Contract with a subscriber', '加入者との契約書', ['O1 H'], {
     each: 'subscriber',
@@ -120,7 +128,12 @@ const kinds = {
   'locked-servers': sitePaper('Locked room or racks', '別室・錠付きラック', 'F7.1'),
   'entry-control': sitePaper('Entry control', '入退室管理', 'F7.2'),
   'locked-storage': sitePaper('Locked storage of confidential records', '機密情報の保管場所', 'O4.3'),
-  'network-equipment': sitePaper('Network equipment and its updates', 'ネットワーク機器・更新履歴', 'S2'),
+  'network-equipment': paper(
+    'Network equipment and its updates',
+    'ネットワーク機器・更新履歴',
+    ['S1', 'S2'],
+    { each: 'site' },
+  ),
 
   // ---- readings of each site, imported every month
   'environment-readings': paper('Temperature and humidity readings', '温湿度の記録', ['F6'], {
@@ -140,6 +153,7 @@ const kinds = {
     stages: { reported: 'atOnce', contained: 'atOnce', resolved: 'atOnce' },
     days: null,
     tells: ['responsible', 'subscribers'],
+    needed: false,
   }),
   'business-audit': work('Business audit', '業務監査', ['O3.4', 'O6 H', 'O6.1', 'O6.3', 'O6.4'], {
     stages: { planned: 'routine', held: 'routine', disclosed: 'routine' },
@@ -151,12 +165,14 @@ const kinds = {
     demands: ['responsible', 'due'],
     closing: 'permits',
     days: null,
+    needed: false,
   }),
   'drill-site-loss': work('Drill: loss of a site', '訓練：拠点の喪失', ['O3.6', 'O8.3', 'S4'], {}),
   'drill-restore': work('Drill: restore from a backup', '訓練：バックアップからの復旧', ['O3.6', 'O8.2'], {}),
   'drill-stop': work('Drill: stop of a device', '訓練：配信先機器の停止', ['T3', 'O8 H'], {}),
   'software-change': work('Change of software', 'ソフトウェアの変更', ['S1', 'S3.1', 'S3.2'], {
     stages: { proposed: 'atOnce', tested: 'routine', installed: 'permits' },
+    needed: false,
     days: null,
   }),
   'key-ceremony': work('Key ceremony', '鍵の生成（複数人管理）', ['O1.3', 'O10 H', 'O10.1'], {
@@ -168,6 +184,7 @@ const kinds = {
     demands: ['documents', 'responsible'],
     closing: 'permits',
     days: null,
+    needed: false,
   }),
 } as const satisfies Record<string, EntryKindInfo>;
 

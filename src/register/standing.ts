@@ -8,7 +8,7 @@ export const standings = ['closed', 'complete', 'soon', 'incomplete', 'overdue',
 export type Standing = (typeof standings)[number];
 
 /** How long before its day an entry is shown as due soon. */
-const SOON = 30;
+export const SOON = 30;
 
 /** The last day on which it is valid; null while nothing ends it. */
 export function lastDay({ kind, from, until }: Entry): Day | null {

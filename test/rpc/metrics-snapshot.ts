@@ -154,4 +154,5 @@ export const snapshot: MetricsSnapshot = {
   sessions: 0,
   arrivals: { entering: 0, waiting: 0, turnedAway: 0 },
   lanes: [],
+  compliance: null,
 };

@@ -1,0 +1,255 @@
+/** What the log shows of the clocks of the TAA, and of those that it audits. */
+
+import { isMap } from '../../../base/cbor-reader.js';
+import { NS_PER_S } from '../../../time/types.js';
+import type { DeviceFacts } from '../cluster-facts.js';
+import {
+  amber,
+  dateOf,
+  DAY,
+  FEW,
+  finding,
+  green,
+  HOUR,
+  millisecondsOf,
+  ofEachNode,
+  policyChange,
+  policyRecord,
+  red,
+  someOf,
+  YEAR,
+  type Check,
+  type Finding,
+} from '../finding.js';
+import type { PastRecord } from '../past.js';
+
+/** Monitors and the clock of the host are compared, too, and some of them more often than the reference. */
+const COMPARISONS = 128;
+const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm: 'amber' };
+
+export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
+  const remedy = ['taactl clock status', 'taactl clock sources'];
+  const record = past
+    .records({ type: 'clockComparison', node: id }, COMPARISONS)
+    .find(({ fields }) => fields.text('role') === 'reference');
+  if (record === undefined || now - record.time > HOUR)
+    return [
+      red('not compared with its reference in the last hour', '直近 1 時間に基準時刻源との比較がありません', {
+        remedy,
+      }),
+    ];
+  const { fields } = record;
+  const stated = `${fields.text('source')} = ${millisecondsOf(fields.int64('offset'))} ± ${millisecondsOf(fields.int64('uncertainty'))}`;
+  const colour = levels[fields.text('level')] ?? 'red';
+  return [finding(colour, `TAA clock − ${stated}`, `TAA 時計 − ${stated}`, { records: [record], remedy })];
+});
+
+export const clocksStopThemselves: Check = (scene) => {
+  const limit = millisecondsOf(scene.facts.policy.taaStop);
+  const more = { records: [policyRecord(scene)] };
+  return [
+    green(
+      `a node whose clock may be off by ${limit} measures nothing`,
+      `誤差が ${limit} を超え得るノードは計測を止めます`,
+      more,
+    ),
+  ];
+};
+
+export const sourceNamed: Check = (scene) => {
+  const { sourceName: name, sourceOid: oid } = scene.facts.policy;
+  const more = { records: [policyRecord(scene)], remedy: [policyChange(scene)] };
+  if (scene.facts.laboratory)
+    return [
+      amber('a laboratory is not linked to UTC(NICT)', '試験環境は UTC(NICT) に結び付いていません', {
+        records: [{ leaf: 0 }],
+      }),
+    ];
+  return [
+    oid === ''
+      ? amber(
+          `certificates name ${name} without an OID; set sourceOid`,
+          `証明書の時刻源 ${name} に OID がありません。sourceOid を設定してください`,
+          more,
+        )
+      : green(`certificates name ${name}, ${oid}`, `証明書は時刻源 ${name}（${oid}）を明記します`, more),
+  ];
+};
+
+export const faultsRecorded: Check = ({ past }) => {
+  const records = [past.newest({ type: 'clockTransition' }), past.newest({ type: 'nodeStarted' })];
+  return [
+    records.includes(undefined)
+      ? red('no node has recorded its start and its clock', 'ノードの起動と時計の状態が記録されていません', {
+          remedy: ['taactl status'],
+        })
+      : green(
+          'starts of nodes and every change and anomaly of their clocks are on record, by node',
+          'ノードの起動と、時計の状態変化・異常をノードごとに記録しています',
+          { records },
+        ),
+  ];
+};
+
+export const leapSecondsChecked = ofEachNode(({ past, now }, { id }) => {
+  const record = past.newest({ type: 'leapCheck', node: id });
+  const look = { records: [record], remedy: ['taactl clock leap show'] };
+  if (record === undefined || now - record.time > 2 * DAY)
+    return [
+      red('no check for leap seconds in the last two days', '直近 2 日間にうるう秒の確認がありません', look),
+    ];
+  const { fields } = record;
+  if (fields.text('phase') === 'doubtful')
+    return [red('a midnight passed in doubt', 'うるう秒の有無が不明のまま月末を過ぎました', look)];
+  const more = { ...look, remedy: ['taactl clock leap approve --file leap-seconds.list --source TEXT'] };
+  if (fields.value('approved') === false)
+    return [
+      red(
+        'its list of leap seconds is not the approved one',
+        'うるう秒の一覧が承認されたものと異なります',
+        more,
+      ),
+    ];
+  const left = fields.int('daysLeft');
+  const end = dateOf(record.time + left * DAY);
+  const colour = left < 0 ? 'red' : left < 30 ? 'amber' : 'green';
+  return [
+    finding(
+      colour,
+      `checks daily, by a list that ends on ${end}`,
+      `毎日確認しています。一覧の期限は ${end} です`,
+      more,
+    ),
+  ];
+});
+
+// ---- audited clocks ------------------------------------------------------------------------------------------------
+
+const noDevice = red('no device is registered', '対象機器が登録されていません', {
+  remedy: ['taactl client register --client-cert FILE --subscriber ID'],
+});
+
+const withDevices =
+  (check: Check): Check =>
+  (scene) =>
+    scene.facts.devices.length === 0 ? [noDevice] : check(scene);
+
+const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Check =>
+  withDevices(({ past, now }) => {
+    const record = past.newest({ type });
+    const more = { records: [record], remedy: ['taactl client list'] };
+    return [
+      record === undefined || now - record.time > DAY
+        ? red(`no ${en} in the last 24 hours`, `直近 24 時間に${ja}がありません`, more)
+        : green(`last ${en} on ${dateOf(record.time)}`, `最新の${ja}は ${dateOf(record.time)} です`, more),
+    ];
+  });
+
+export const devicesMeasured = lately('measurement', 'measurement of a device', '対象機器の計測');
+export const certificatesIssued = lately('certificate', 'certificate', '時刻差証明書の発行');
+
+/** Two for each device that there can be. */
+const ACKNOWLEDGEMENTS = 8_192;
+
+/** Only a device that has signed that it stopped has shown that it can be stopped. */
+export const devicesStoppable = withDevices(({ facts, past, now }) => {
+  const last = new Map<string, PastRecord>();
+  for (const record of past.records({ type: 'stopAcknowledgement' }, ACKNOWLEDGEMENTS).toReversed())
+    last.set(record.fields.text('device'), record);
+  const olderThan = (age: number): readonly string[] =>
+    facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
+  const drill = ([id = '']: readonly string[]) => ({
+    remedy: ['stop', 'release'].map((order) => `taactl client ${order} ${id} --reason drill`),
+  });
+  const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY)];
+  if (never.length > 0)
+    return [
+      red(
+        `no stop acknowledged within a year: ${someOf(never)}; agree a time for one with the subscriber`,
+        `1 年以内に停止の確認応答がない機器：${someOf(never)}。加入者と日時を決めて訓練してください`,
+        drill(never),
+      ),
+    ];
+  if (soon.length > 0)
+    return [
+      amber(
+        `the last stop is almost a year ago: ${someOf(soon)}`,
+        `前回の停止からまもなく 1 年になる機器：${someOf(soon)}`,
+        drill(soon),
+      ),
+    ];
+  const { length } = facts.devices;
+  const records = facts.devices.slice(0, FEW).map(({ id }) => last.get(id));
+  return [
+    green(
+      `each of ${length} devices acknowledged a stop within a year`,
+      `全 ${length} 台が 1 年以内に停止命令に確認応答しました`,
+      { records },
+    ),
+  ];
+});
+
+function verdictOf({ fields }: PastRecord): unknown {
+  const judgement = fields.value('judgement');
+  return isMap(judgement) ? judgement.get('verdict') : undefined;
+}
+
+/** Both times were rounded to the second. */
+const isWithin = (lease: bigint, record: PastRecord | undefined, now: number): boolean =>
+  record !== undefined && now - record.time <= Number(lease / NS_PER_S) + 1;
+
+/** One finding for each device. One that is stopped issues nothing, whatever its clock says. */
+export const devicesWithinLimit = withDevices(({ facts, past, now }) =>
+  facts.devices.map(({ id, stopped, limit, lease }) => {
+    const record = past.newest({ type: 'certificate', device: id });
+    const measured = past.newest({ type: 'measurement', device: id });
+    const more = { records: [record], remedy: [`taactl client history ${id}`] };
+    if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止命令中です`, more);
+    const hasFailed = measured !== undefined && verdictOf(measured) === 'fail';
+    if (hasFailed)
+      return red(`${id} failed its last audit`, `${id} は直近の監査に不合格でした`, {
+        ...more,
+        records: [measured],
+      });
+    return !isWithin(lease, record, now)
+      ? red(`${id} has no certificate whose lease runs`, `${id} には発行許可期間内の証明書がありません`, more)
+      : green(
+          `${id} is certified within ±${millisecondsOf(limit)}`,
+          `${id} は ±${millisecondsOf(limit)} 以内と証明されています`,
+          more,
+        );
+  }),
+);
+
+/** Whatever the verdict: a clock that fails was found out. */
+export const everyDeviceMeasured = withDevices(({ facts, past, now }) =>
+  facts.devices.map(({ id, stopped, lease }) => {
+    const record = past.newest({ type: 'measurement', device: id });
+    const more = { records: [record], remedy: [`taactl client history ${id}`] };
+    return isWithin(lease, record, now)
+      ? green(`${id} is being measured`, `${id} は計測されています`, more)
+      : finding(stopped ? 'amber' : 'red', `${id} is not being measured`, `${id} は計測されていません`, more);
+  }),
+);
+
+export const limitsWithinSecond = withDevices((scene) => {
+  const isWide = ({ limit }: DeviceFacts): boolean => limit > NS_PER_S;
+  const wide = scene.facts.devices.filter(isWide).map(({ id }) => id);
+  const more = {
+    records: [policyRecord(scene)],
+    remedy: [`taactl client set-policy ${wide[0] ?? ''} --limit 1s`],
+  };
+  return [
+    wide.length === 0
+      ? green(
+          'every device is audited against one second or less',
+          '全機器を 1 秒以下の許容値で監査しています',
+          more,
+        )
+      : red(
+          `audited against more than a second: ${someOf(wide)}`,
+          `許容値が 1 秒を超える機器：${someOf(wide)}`,
+          more,
+        ),
+  ];
+});

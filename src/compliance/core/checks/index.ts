@@ -1,0 +1,31 @@
+/** The checks that a scheme can name. None of them is satisfied by a document. */
+
+import { amber, type Check } from '../finding.js';
+import * as clocks from './clocks.js';
+import * as controls from './controls.js';
+import * as hosts from './hosts.js';
+import * as practice from './practice.js';
+import * as subscribers from './subscribers.js';
+
+/** What the product cannot show is never green. */
+const unshown =
+  (en: string, ja: string): Check =>
+  () => [amber(en, ja)];
+
+export const checks = {
+  ...clocks,
+  ...controls,
+  ...hosts,
+  ...practice,
+  ...subscribers,
+  jisUnshown: unshown(
+    'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',
+    'JIS X 5094 への箇条ごとの適合は主張しません。審査で判断されます',
+  ),
+  deviceUnshown: unshown(
+    'this happens inside the TSA, where an audit of its clock does not look',
+    'TSA 内部の事項であり、時刻監査では確認できません',
+  ),
+} as const satisfies Readonly<Record<string, Check>>;
+
+export type CheckName = keyof typeof checks;

@@ -1,0 +1,117 @@
+/** What the table needs of the replicated state. No more than a node tells over gRPC, so that a copy and a running cluster give the same. */
+
+import type { Authority } from '../../authority/api.js';
+import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
+import { hexOf } from '../../base/bytes.js';
+import type { Entry } from '../../register/entry.js';
+
+export interface ClusterFacts {
+  readonly cluster: string;
+  readonly laboratory: boolean;
+  /** Of the state machine. */
+  readonly version: number;
+  /** Those in force. */
+  readonly members: readonly MemberFacts[];
+  /** Lengths in ns. */
+  readonly policy: {
+    readonly version: number;
+    readonly sourceName: string;
+    readonly sourceOid: string;
+    readonly taaStop: bigint;
+    /** How many must sign an order that permits something, and in which roles. */
+    readonly signatures: number;
+    readonly approvers: readonly string[];
+    readonly suspensionNotice: bigint;
+    readonly terminationNotice: bigint;
+    readonly reportDay: number;
+  };
+  readonly people: readonly PersonFacts[];
+  readonly devices: readonly DeviceFacts[];
+  /** Those that have contacts, or have acknowledged a notice. */
+  readonly subscribers: readonly SubscriberFacts[];
+  readonly entries: readonly EntryFacts[];
+}
+
+export interface MemberFacts {
+  readonly id: string;
+  readonly site: string;
+  /** full, witness or standby */
+  readonly kind: string;
+}
+
+export interface PersonFacts {
+  readonly name: string;
+  readonly role: string;
+  readonly suspended: boolean;
+  /** Whose person it is; empty for one of the TAA. */
+  readonly subscriber: string;
+}
+
+export interface DeviceFacts {
+  readonly id: string;
+  readonly subscriber: string;
+  readonly stopped: boolean;
+  /** Of its audits. Unit: ns. */
+  readonly limit: bigint;
+  readonly lease: bigint;
+}
+
+export interface SubscriberFacts {
+  readonly id: string;
+  /** Hash of its contacts, hexadecimal; empty without any. */
+  readonly details: string;
+  /** For each contact: the notices before this leaf are settled. */
+  readonly contacts: readonly number[];
+}
+
+export interface EntryFacts extends Entry {
+  /** For each of its documents. */
+  readonly erased: readonly boolean[];
+}
+
+export function factsOf(authority: Authority, laboratory: boolean): ClusterFacts {
+  const { current } = authority.membership();
+  const { entries, erased } = authority.register();
+  const policy = authority.policy();
+  const { suspension, termination } = noticePeriods(policy);
+  return {
+    cluster: current.clusterId,
+    laboratory,
+    version: authority.stateMachineVersion(),
+    members: current.members.map(({ id, site, kind }) => ({ id, site, kind })),
+    policy: {
+      version: policy.version,
+      sourceName: policy.sourceName,
+      sourceOid: policy.sourceOid,
+      taaStop: policy.taaStop,
+      signatures: policy.approvals?.permits?.signatures ?? 1,
+      approvers: policy.approvals?.permits?.roles ?? [],
+      suspensionNotice: suspension,
+      terminationNotice: termination,
+      reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
+    },
+    people: authority
+      .people()
+      .map(({ name, role, suspended, subscriber = '' }) => ({ name, role, suspended, subscriber })),
+    devices: authority.devices().map((device) => {
+      const { limit, lease } = authority.policyFor(device);
+      return { id: device.id, subscriber: device.subscriber, stopped: device.stop !== null, limit, lease };
+    }),
+    subscribers: [...authority.subscribers()].map(([id, { details, contacts }]) => ({
+      id,
+      details: details === null ? '' : hexOf(details),
+      contacts,
+    })),
+    entries: [...entries.values()].map((entry) => ({
+      ...entry,
+      erased: entry.documents.map((hash) => erased.has(hexOf(hash))),
+    })),
+  };
+}
+
+/** Of the devices, sorted. */
+export const subscribersOf = ({ devices }: ClusterFacts): readonly string[] =>
+  [...new Set(devices.map(({ subscriber }) => subscriber))].sort();
+
+export const sitesOf = ({ members }: ClusterFacts): readonly string[] =>
+  [...new Set(members.map(({ site }) => site))].sort();

@@ -1,0 +1,126 @@
+/** What a check looks at, and what it says. */
+
+import type { PosixSeconds } from '../../base/calendar.js';
+import type { EntryKind } from '../../register/kinds.js';
+import { civilFromDays } from '../../time/utc-label.js';
+import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
+import type { Past, PastRecord } from './past.js';
+
+/** From the best to the worst. */
+export const colours = ['green', 'amber', 'red'] as const;
+export type Colour = (typeof colours)[number];
+
+export const languages = ['en', 'ja'] as const;
+export type Language = (typeof languages)[number];
+export type Words = Readonly<Record<Language, string>>;
+
+export interface Finding {
+  readonly colour: Colour;
+  /** Null: the whole TAA. */
+  readonly site: string | null;
+  readonly says: Words;
+  /** Its evidence: leaves of the log, and numbers of entries of the register. */
+  readonly records: readonly number[];
+  readonly entries: readonly number[];
+  /** Command lines that mend it, with capitals for what only people know. None: no command does. */
+  readonly remedy: readonly string[];
+  /** The paper that is missing, if that is all: such can be imported together. */
+  readonly paper?: Wanted;
+}
+
+/** One entry that the register must have. */
+export interface Wanted {
+  readonly kind: EntryKind;
+  readonly site: string | null;
+  readonly subscriber: string | null;
+}
+
+export interface Scene {
+  readonly facts: ClusterFacts;
+  readonly past: Past;
+  /** Time of the last record: nobody's clock decides a colour. */
+  readonly now: PosixSeconds;
+}
+
+export type Check = (scene: Scene) => readonly Finding[];
+
+interface More {
+  readonly site?: string | null;
+  readonly records?: readonly (Pick<PastRecord, 'leaf'> | undefined)[];
+  readonly entries?: readonly number[];
+  readonly remedy?: readonly string[];
+}
+
+export const finding = (colour: Colour, en: string, ja: string, more: More = {}): Finding => ({
+  colour,
+  site: more.site ?? null,
+  says: { en, ja },
+  records: (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf])),
+  entries: more.entries ?? [],
+  remedy: colour === 'green' ? [] : (more.remedy ?? []),
+});
+
+export const green = (en: string, ja: string, more: More): Finding => finding('green', en, ja, more);
+export const amber = (en: string, ja: string, more?: More): Finding => finding('amber', en, ja, more);
+export const red = (en: string, ja: string, more: More): Finding => finding('red', en, ja, more);
+
+export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
+  colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
+
+/** A check of every member: what it finds is said of that node, at its site. */
+export const ofEachNode =
+  (check: (scene: Scene, member: MemberFacts) => readonly Finding[]): Check =>
+  (scene) =>
+    scene.facts.members.flatMap((member) =>
+      check(scene, member).map(({ says: { en, ja }, ...found }) => ({
+        ...found,
+        site: member.site,
+        says: { en: `${member.id}: ${en}`, ja: `${member.id}：${ja}` },
+      })),
+    );
+
+export const needsVersion6: Finding = red(
+  'the cluster runs version 5 of the state machine, which does not record this',
+  'クラスタの状態機械はバージョン 5 で、この事項を記録しません',
+  { remedy: ['taactl node raise-version 6'] },
+);
+
+export const sinceVersion6 =
+  (check: Check): Check =>
+  (scene) =>
+    scene.facts.version < 6 ? [needsVersion6] : check(scene);
+
+/** The record of the policy in force. */
+export const policyRecord = ({ past }: Scene): Pick<PastRecord, 'leaf'> =>
+  past.newest({ type: 'clusterPolicy' }) ?? { leaf: 0 };
+
+export const policyChange = ({ facts }: Scene): string =>
+  `taactl policy change FILE --based-on ${facts.policy.version}`;
+
+// ---- lengths and values in sentences -------------------------------------------------------------------------------
+
+/** Unit: s. */
+export const HOUR = 3_600;
+export const DAY = 24 * HOUR;
+export const YEAR = 366 * DAY;
+
+/** One daily report of a node may be missed. */
+export const REPORT_LASTS = 2 * DAY;
+export const REPORT_NOW = 'systemctl reload taad';
+
+export function dateOf(time: PosixSeconds): string {
+  const { year, month, day } = civilFromDays(Math.floor(time / DAY));
+  return [year, month, day].map((part) => String(part).padStart(2, '0')).join('-');
+}
+
+export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
+
+/** So many things are named in one sentence, or shown as its evidence. */
+export const FEW = 5;
+
+export const someOf = (names: readonly string[]): string =>
+  names.slice(0, FEW).join(', ') + (names.length > FEW ? ` … (${names.length})` : '');
+
+/** A name in a command line stays one word, whatever is in it. */
+export const word = (text: string): string =>
+  /^[\p{L}\p{N}._:@/-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

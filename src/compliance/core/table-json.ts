@@ -1,0 +1,29 @@
+/** The table for programs: what `taactl compliance status -o json` prints, and an export holds. */
+
+import { posixLabel } from '../../base/calendar.js';
+import { colourAt, countOf, rowsOf, type Table } from './table.js';
+
+export const jsonOf = (table: Table) => ({
+  scheme: table.title,
+  cluster: table.cluster,
+  laboratory: table.laboratory,
+  time: posixLabel(table.time),
+  size: String(table.size),
+  sites: table.sites,
+  counts: { green: countOf(table, 'green'), amber: countOf(table, 'amber'), red: countOf(table, 'red') },
+  rows: rowsOf(table).map((row) => ({
+    id: row.id,
+    title: row.title,
+    software: row.software,
+    colour: row.colour,
+    sites: Object.fromEntries(table.sites.map((site) => [site, colourAt(row, site)])),
+    findings: row.findings.map(({ colour, site, says, records, entries, remedy }) => ({
+      colour,
+      site,
+      says,
+      records: records.map(String),
+      entries,
+      remedy,
+    })),
+  })),
+});

@@ -1,0 +1,26 @@
+/** Makes the table: answers what its checks ask of the log, until they ask nothing new. */
+
+import type { ClusterFacts } from './core/cluster-facts.js';
+import { Past, type Leaf, type Question } from './core/past.js';
+import type { Scheme } from './core/scheme.js';
+import { tableOf, type Table } from './core/table.js';
+
+/** The newest records that a question means, ascending. Every call must answer from a log of the same size. */
+export type FindRecords = (question: Question) => Promise<readonly Leaf[]>;
+
+/** A node allows one person 32 calls at a time. */
+const AT_ONCE = 8;
+
+export async function gatherTable(scheme: Scheme, facts: ClusterFacts, find: FindRecords): Promise<Table> {
+  const past = new Past();
+  for (;;) {
+    const table = tableOf(scheme, facts, past);
+    const { unanswered } = past;
+    if (unanswered.length === 0) return table;
+    const questions = unanswered.values();
+    const answerNext = async (): Promise<void> => {
+      for (const question of questions) past.answer(question, await find(question));
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, answerNext));
+  }
+}
