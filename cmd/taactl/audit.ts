@@ -38,13 +38,13 @@ interface SeenRecord {
   readonly view: RecordView | null;
 }
 
-const seen = ({ index, leaf }: { readonly index: number; readonly leaf: Uint8Array }): SeenRecord => ({
+export const seen = ({ index, leaf }: { readonly index: number; readonly leaf: Uint8Array }): SeenRecord => ({
   index,
   leaf,
   view: viewRecord(leaf),
 });
 
-const recordJson = ({ index, leaf, view }: SeenRecord): Json => ({
+export const recordJson = ({ index, leaf, view }: SeenRecord): Json => ({
   leafIndex: String(index),
   leaf: hexOf(leaf),
   record: view,
@@ -235,7 +235,7 @@ const recordColumns: readonly Column<SeenRecord>[] = [
   { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
 ];
 
-const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
+export const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
 
 /** A spreadsheet has room for more. */
 const csvColumns: readonly Column<SeenRecord>[] = [

@@ -1,8 +1,9 @@
-/** Certificates that rest on a key which somebody else may have had. */
+/** Certificates that rest on something which may have been wrong: a key that somebody else may have had, a clock, a site. */
 
-import type { TaiNs } from '../../src/time/types.js';
+import type { Connection } from '../../src/operator/connection.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
-import type { Connected } from './settings.js';
+import { recordAt } from './proposal.js';
+import { renderTable } from './table.js';
 
 export interface Doubtful {
   readonly device: string;
@@ -10,27 +11,47 @@ export interface Doubtful {
   readonly audits: readonly number[];
 }
 
+/** Null narrows nothing. */
+export interface Doubt {
+  readonly devices: readonly string[] | null;
+  /** Who measured. */
+  readonly nodes: readonly string[] | null;
+  /** When the clocks were measured. TAI ns. */
+  readonly since: bigint | null;
+  readonly until: bigint | null;
+}
+
 const PAGE = 20_000;
 
 /**
  * Of the devices that used the key, every certificate; if it is the issuing key of a node, those that this node signed.
  * @param refusal leaf of the record that refuses the key in every role; null: it is older
- * @param since when the clocks were measured; null: from the first one on
- * @returns null if the nodes are older and cannot tell
  */
-export async function doubtfulCertificates(
-  connected: Connected,
+export async function doubtOfKey(
+  connection: Connection,
   devices: readonly string[],
   refusal: number | null,
-  since: TaiNs | null,
+  period: Pick<Doubt, 'since' | 'until'>,
+): Promise<Doubt> {
+  const record = devices.length > 0 || refusal === null ? null : await recordAt(connection, refusal);
+  const issuer = record?.get('issuing') === true ? record.get('holder') : null;
+  return typeof issuer === 'string'
+    ? { ...period, devices: null, nodes: [issuer] }
+    : { ...period, devices, nodes: null };
+}
+
+/** @returns null if the nodes cannot tell: they are older, or still prepare their history */
+export async function doubtfulCertificates(
+  connection: Connection,
+  doubt: Doubt,
 ): Promise<readonly Doubtful[] | null> {
-  const node = devices.length > 0 || refusal === null ? null : await issuerIn(connected, refusal);
-  if (devices.length === 0 && node === null) return [];
-  const all = node === null ? devices : await everyDevice(connected);
+  const devices =
+    doubt.devices ??
+    (await connection.call('ListClients', { device: '' })).value.clients.map(({ device }) => device);
   const found: Doubtful[] = [];
   try {
-    for (const device of [...new Set(all)]) {
-      const audits = await certified(connected, device, since, node);
+    for (const device of new Set(devices)) {
+      const audits = await certified(connection, device, doubt);
       if (audits.length > 0) found.push({ device, audits });
     }
   } catch (error) {
@@ -40,41 +61,31 @@ export async function doubtfulCertificates(
   return found;
 }
 
-const everyDevice = async ({ connection }: Connected): Promise<readonly string[]> =>
-  (await connection.call('ListClients', { device: '' })).value.clients.map(({ device }) => device);
-
 async function certified(
-  { connection }: Connected,
+  connection: Connection,
   device: string,
-  since: TaiNs | null,
-  node: string | null,
+  { nodes, since, until }: Doubt,
 ): Promise<readonly number[]> {
   const { pastAuditsOf } = await import('../../src/wire/past-audits.js');
+  const period = { fromTaiNs: String(since ?? 0n), toTaiNs: String(until ?? 0n) };
   const found: number[] = [];
   for (let start: number | null = 0; start !== null;) {
-    const { value } = await connection.call('ListAudits', {
-      device,
-      fromTaiNs: String(since ?? 0n),
-      start,
-      count: PAGE,
-    });
+    const { value } = await connection.call('ListAudits', { device, ...period, start, count: PAGE });
     const page = pastAuditsOf(value);
     for (const audit of page.audits)
-      if (audit.end?.kind === 'certified' && (node === null || audit.node === node))
+      if (audit.end?.kind === 'certified' && (nodes === null || nodes.includes(audit.node)))
         found.push(audit.sequence);
     start = page.next;
   }
   return found;
 }
 
-/** The node that signed certificates with the key, according to the record that refuses it. */
-async function issuerIn({ connection }: Connected, leaf: number): Promise<string | null> {
-  const { decode } = await import('../../src/base/cbor.js');
-  const { isMap } = await import('../../src/base/cbor-reader.js');
-  const { LogReader } = await import('../../src/operator/log-reader.js');
-  const [bytes] = await new LogReader(connection).page(leaf, 1);
-  const record = bytes === undefined ? null : decode(bytes);
-  const holder =
-    record !== null && isMap(record) && record.get('issuing') === true ? record.get('holder') : null;
-  return typeof holder === 'string' ? holder : null;
-}
+export const doubtfulTable = (doubtful: readonly Doubtful[]): string =>
+  renderTable<Doubtful>(
+    [
+      { title: 'device', value: ({ device }) => device },
+      { title: 'certificates', value: ({ audits }) => String(audits.length), right: true },
+      { title: 'audits', value: ({ audits }) => `${audits[0] ?? ''} to ${audits.at(-1) ?? ''}` },
+    ],
+    doubtful,
+  );

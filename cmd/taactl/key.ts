@@ -13,13 +13,13 @@ import type { TaiNs } from '../../src/time/types.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { fingerprintOf } from './answers.js';
 import { unitsOf } from './client-units.js';
-import { doubtfulCertificates, type Doubtful } from './doubtful-certificates.js';
+import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubtful } from './doubtful-certificates.js';
 import { parseInstant, utc } from './durations.js';
 import { lateNodes } from './late-nodes.js';
 import { command, group, needed, optional, reason } from './options.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
-import { renderFields, renderTable } from './table.js';
+import { renderFields } from './table.js';
 
 /** A key, and the certificate with which it was given, if it was. */
 interface GivenKey {
@@ -76,7 +76,8 @@ const compromise = command(
       const late = await lateNodes(connected.connection, last);
       const refusal = done.find((each) => each.command === 'compromiseKey')?.committed?.leaf ?? null;
       const devices = holders.devices.concat(holders.units);
-      const doubtful = await doubtfulCertificates(connected, devices, refusal, since);
+      const doubt = await doubtOfKey(connected.connection, devices, refusal, { since, until: null });
+      const doubtful = await doubtfulCertificates(connected.connection, doubt);
       tell(session, flags, { key, since, done, late, doubtful, files: request?.files ?? [] });
     }),
 );
@@ -306,18 +307,7 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, do
               : `the certificates below, measured ${since === null ? 'at any time' : `since ${utc(since)}`}`,
         ],
       ]),
-      ...(doubtful === null || doubtful.length === 0
-        ? []
-        : [
-            renderTable<Doubtful>(
-              [
-                { title: 'device', value: ({ device }) => device },
-                { title: 'certificates', value: ({ audits }) => String(audits.length), right: true },
-                { title: 'audits', value: ({ audits }) => `${audits[0] ?? ''} to ${audits.at(-1) ?? ''}` },
-              ],
-              doubtful,
-            ),
-          ]),
+      ...(doubtful === null || doubtful.length === 0 ? [] : [doubtfulTable(doubtful)]),
     ].join('\n'),
   );
 }

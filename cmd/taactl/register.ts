@@ -22,6 +22,7 @@ import {
   surroundingOf,
   textsDocument,
 } from './entry-options.js';
+import { incidentCommand } from './incident.js';
 import { submitOrder } from './orders.js';
 import { command, flag, group, needed, optional, reason } from './options.js';
 import { usageError } from './outcome.js';
@@ -320,6 +321,6 @@ const close = command(
 export const registerCommands = group(
   'register',
   'the register (台帳): documents, incidents, audits, drills, changes, keys',
-  'kinds, list, show, open, change, close, import',
-  [kinds, list, show, open, change, close, importCommand],
+  'kinds, list, show, incident, open, change, close, import',
+  [kinds, list, show, incidentCommand, open, change, close, importCommand],
 );

@@ -32,6 +32,8 @@ const isList = (value: CborValue): value is readonly CborValue[] => Array.isArra
 /** The fields that not every record has, in short. */
 export function summaryOf(view: RecordView): string {
   const common = ['v', 'type', 'ret', 'time', 'index', 'node', 'rnd'];
+  // The proof of an order would push aside what it says.
+  if ('signer' in view) common.push('statement', 'algorithm', 'signature');
   return Object.entries(view)
     .filter(([key]) => !common.includes(key))
     .map(([key, value]) => `${key}=${short(value)}`)

@@ -114,8 +114,7 @@ test.serial('the TAA policy is published once it is complete, and again when a l
   t.regex(readFileSync(file('site/version-1.html'), 'utf8'), /Version 1, .*less than ±500 ms/s);
 
   // The nodes found the values that taactl filled in, and nobody at that address.
-  const journal = (): string =>
-    readFileSync(cluster.logFile(cluster.names[0] ?? ''), 'utf8');
+  const journal = (): string => readFileSync(cluster.logFile(cluster.names[0] ?? ''), 'utf8');
   const lastOf = (code: string): string =>
     journal()
       .split('\n')
@@ -124,4 +123,40 @@ test.serial('the TAA policy is published once it is complete, and again when a l
     lastOf('PRACTICE_PAGE') !== '' && !lastOf('PRACTICE_OUTDATED').includes('other values');
   for (let i = 0; i < 300 && !isSettled(); i++) await delay(200);
   t.true(isSettled(), lastOf('PRACTICE_'));
+});
+
+test.serial('an incident has its timeline from the log, and names the certificates in doubt', async (t) => {
+  const admin = commandLine(cluster);
+  const holder = cluster.files.enrol('client', 'tsa-1');
+  const { certificate } = holder.files;
+  t.is((await admin('client', 'register', '--client-cert', certificate, '--subscriber', 's-1')).code, 0);
+  const tsa = cluster.connectTsa(holder, { store: file('store') });
+  t.teardown(() => tsa.close());
+  const { device, sequence } = await tsa.permitted(60_000);
+  await tsa.close();
+  const incident = async (...order: readonly string[]) => {
+    const given = await admin(...order);
+    t.is(given.code, 0, given.err);
+    const { entries } = (await admin('register', 'list', '--kind', 'incident', '-o', 'json')).json();
+    const number = Math.max(...(entries as readonly { number: number }[]).map((entry) => entry.number));
+    const shown = await admin('register', 'incident', String(number), '-o', 'json');
+    t.is(shown.code, 0, shown.err);
+    const { cause, certificatesInDoubt, timeline } = shown.json() as {
+      cause: string | null;
+      certificatesInDoubt: readonly { device: string; audits: readonly number[] }[];
+      timeline: readonly { record: { type: string } }[];
+    };
+    const isInDoubt = certificatesInDoubt.some(
+      (one) => one.device === device && one.audits.includes(sequence),
+    );
+    return { cause, isInDoubt, types: timeline.map(({ record }) => record.type) };
+  };
+  const reported = ['register', 'open', 'incident', '--title', 'Water', '--since', '2020-01-01'];
+  t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, isInDoubt: true });
+  t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
+  const stolen = await incident('key', 'compromise', certificate, '--reason', 'stolen');
+  t.like(stolen, { cause: 'keyCompromised', isInDoubt: true });
+  t.regex(stolen.types.join(), /nodeStarted,.*credential,notice,.*keyCompromised,incident/);
+  t.false(stolen.types.includes('measurement'));
+  t.is((await admin('register', 'incident', '1')).code, 2);
 });

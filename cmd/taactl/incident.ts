@@ -1,0 +1,194 @@
+/** `taactl register incident`: what the log knows of an incident. Its timeline, and the certificates that it puts in doubt. */
+
+import type { RecordType } from '../../src/authority/records.js';
+import { equalBytes } from '../../src/base/bytes.js';
+import type { CborMap } from '../../src/base/cbor.js';
+import type { Connection } from '../../src/operator/connection.js';
+import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../src/register/incidents.js';
+import { NS_PER_S, taiNs } from '../../src/time/types.js';
+import { integerOf } from '../../src/verify/audit-records.js';
+import { recordJson, recordTable, seen, tellOfReading } from './audit.js';
+import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubt } from './doubtful-certificates.js';
+import { utc } from './durations.js';
+import { command } from './options.js';
+import { exitCodes, usageError } from './outcome.js';
+import { recordAt } from './proposal.js';
+import { entryNumbered, type KnownEntry } from './register-entries.js';
+import { print, withConnection, type Session } from './settings.js';
+import { renderFields } from './table.js';
+
+/** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
+const BEFORE = 600n * NS_PER_S;
+/** Of each type. A flood is told as one, and `taactl audit tail` has the rest. */
+const MOST = 100;
+
+/** Everything but the routine of audits, sessions and comparisons. */
+const eventful: readonly RecordType[] = [
+  ...([
+    'incident',
+    'entryOpened',
+    'entryChanged',
+    'entryClosed',
+    'notice',
+    'accessDenied',
+    'refused',
+  ] as const),
+  ...(['clockTransition', 'clockAnomaly', 'clockRelease', 'voided', 'diverged', 'forkEvidence'] as const),
+  ...([
+    'nodeStarted',
+    'nodeStopping',
+    'membershipOrder',
+    'membershipChanged',
+    'recovery',
+    'versionRaised',
+  ] as const),
+  ...([
+    'stopOrder',
+    'stopAcknowledgement',
+    'stopRelease',
+    'serviceSuspended',
+    'serviceResumed',
+    'interruption',
+  ] as const),
+  ...(['keyCompromised', 'keyDestroyed', 'issuerRenewed', 'credential', 'units', 'person'] as const),
+  ...(['clusterPolicy', 'devicePolicy'] as const),
+];
+
+interface Cause {
+  readonly name: IncidentCause;
+  readonly leaf: number;
+  readonly record: CborMap;
+  readonly time: bigint;
+}
+
+/** Null for an incident that a person opened. */
+async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<Cause | null> {
+  const opening = await recordAt(connection, opened);
+  const name = incidentCauseNames.find((known) => known === opening.get('cause'));
+  const leaf = opening.get('because');
+  if (name === undefined || typeof leaf !== 'number') return null;
+  const record = await recordAt(connection, leaf);
+  return { name, leaf, record, time: integerOf(record.get('time')) ?? 0n };
+}
+
+const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+
+/** What began an incident by itself also ended the harm: the key is refused, the clock or the device stopped. */
+async function doubtOf(connection: Connection, entry: KnownEntry, cause: Cause | null): Promise<Doubt> {
+  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const since = entry.since ?? 0n;
+  if (cause?.name === 'keyCompromised') {
+    const spki = cause.record.get('spki') as Uint8Array;
+    const users = clients.filter(({ keys }) =>
+      keys.some((key) => equalBytes(new Uint8Array(key.spki), spki)),
+    );
+    const period = { since: integerOf(cause.record.get('since')), until: cause.time };
+    return doubtOfKey(
+      connection,
+      users.map(({ device }) => device),
+      cause.leaf,
+      period,
+    );
+  }
+  if (cause?.name === 'clockOutOfTolerance') {
+    const nodes = [cause.record.get('node') as string];
+    return { devices: null, nodes, since: earlier(since, cause.time - BEFORE), until: cause.time };
+  }
+  const { nodes } = (await connection.call('GetStatus', {})).value;
+  const { sites, subscribers } = entry;
+  const stopped = cause?.record.get('device');
+  const theirs = clients
+    .filter(({ subscriber }) => subscribers.includes(subscriber))
+    .map(({ device }) => device);
+  return {
+    devices:
+      typeof stopped === 'string'
+        ? [stopped]
+        : subscribers.length === 0 || subscribers.includes('all')
+          ? null
+          : theirs,
+    nodes:
+      sites.length === 0 ? null : nodes.filter(({ site }) => sites.includes(site)).map(({ node }) => node),
+    since,
+    until: cause?.time ?? entry.closed,
+  };
+}
+
+async function timelineOf(connection: Connection, entry: KnownEntry, from: bigint, session: Session) {
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  const { firstAt } = await import('../../src/auditor/receipt-from-log.js');
+  const { pastRecords } = await import('../../src/auditor/past.js');
+  const log = new LogReader(connection);
+  const size = await log.size();
+  const [start, end] = [await firstAt(log, from, size), entry.closed === null ? size : entry.changed + 1];
+  const [records, cut] = [[] as ReturnType<typeof seen>[], [] as RecordType[]];
+  for (const type of eventful) {
+    const question = { filter: { type }, start, end, limit: MOST + 1, newest: false };
+    const found = await pastRecords(log, question, () => type === eventful[0] && tellOfReading(session));
+    if (found.length > MOST) cut.push(type);
+    records.push(...found.slice(0, MOST).map(seen));
+  }
+  return { records: records.sort((a, b) => a.index - b.index), cut };
+}
+
+const timeText = (time: bigint | null): string | null => (time === null ? null : utc(taiNs(time)));
+
+export const incidentCommand = command(
+  'incident <number>',
+  'the timeline of an incident and the certificates that it puts in doubt, from the log',
+  (sub) => sub.positional('number', { type: 'number', demandOption: true, describe: 'number of its entry' }),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { connection } = connected;
+      const entry = await entryNumbered(connected, flags.number);
+      if (entry.kind !== 'incident')
+        throw usageError(
+          `entry ${entry.number} is no incident; taactl register list --kind incident shows them`,
+        );
+      const cause = await causeOf(connection, entry);
+      const doubt = await doubtOf(connection, entry, cause);
+      const doubtful = await doubtfulCertificates(connection, doubt);
+      const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
+      const { records, cut } = await timelineOf(connection, entry, began - BEFORE, session);
+      const [since, until] = [timeText(doubt.since), timeText(doubt.until)];
+      if (doubtful === null) session.exitCode = exitCodes.notFullyChecked;
+      const document = {
+        incident: entry.number,
+        cause: cause?.name ?? null,
+        measured: { since, until },
+        certificatesInDoubt: doubtful?.map((each) => ({ ...each })) ?? null,
+        timeline: records.map(recordJson),
+        cutShort: cut,
+      };
+      const measured = `measured from ${since ?? 'the beginning'} until ${until ?? 'now'}`;
+      const inDoubt =
+        doubtful === null
+          ? 'not known: no node has its history ready; ask again later'
+          : `${doubtful.length === 0 ? 'no certificate' : 'the certificates below,'} ${measured}`;
+      print(session, flags, document, () =>
+        [
+          renderFields([
+            ['incident', [entry.number, entry.title].join(' ').trim()],
+            [
+              'cause',
+              cause === null
+                ? 'reported by a person'
+                : `${incidentCauses[cause.name].en}, leaf ${cause.leaf}`,
+            ],
+            ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
+            ['in doubt', inDoubt],
+            ...(cut.length === 0
+              ? []
+              : [
+                  [
+                    'cut short',
+                    `only the first ${MOST} of ${cut.join(', ')}; taactl audit tail --type has all`,
+                  ] as const,
+                ]),
+          ]),
+          ...(doubtful === null || doubtful.length === 0 ? [] : [doubtfulTable(doubtful)]),
+          recordTable(records),
+        ].join('\n'),
+      );
+    }),
+);
