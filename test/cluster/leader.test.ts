@@ -18,27 +18,35 @@ import { until } from './until.js';
 
 /**
  * A library that imitates a bad disk. Every sync of a process waits while the file named by STALL exists. If the file named by
- * BREAK exists, it is removed and one sync fails. The log's files are open with O_DSYNC: each write to them is a sync.
+ * BREAK exists, it is removed and one sync of the consensus log fails: a node survives that of its clock's memory. The log's files are
+ * open with O_DSYNC: each write to them is a sync.
  */
 const FAILING_SYNC = `
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
-static int fails(void) {
+static int isLog(int fd) {
+  char link[64], path[4096] = {0};
+  snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+  return readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/raft/");
+}
+static int fails(int fd) {
   const char *file = getenv("BREAK");
-  if (file && unlink(file) == 0) { errno = EIO; return 1; }
+  if (file && isLog(fd) && unlink(file) == 0) { errno = EIO; return 1; }
   file = getenv("STALL");
   while (file && access(file, F_OK) == 0) usleep(10000);
   return 0;
 }
-int fdatasync(int fd) { return fails() ? -1 : ((int (*)(int))dlsym(RTLD_NEXT, "fdatasync"))(fd); }
-int fsync(int fd) { return fails() ? -1 : ((int (*)(int))dlsym(RTLD_NEXT, "fsync"))(fd); }
+int fdatasync(int fd) { return fails(fd) ? -1 : ((int (*)(int))dlsym(RTLD_NEXT, "fdatasync"))(fd); }
+int fsync(int fd) { return fails(fd) ? -1 : ((int (*)(int))dlsym(RTLD_NEXT, "fsync"))(fd); }
 ssize_t pwritev64(int fd, const struct iovec *parts, int count, off_t at) {
-  if ((fcntl(fd, F_GETFL) & O_DSYNC) && fails()) return -1;
+  if ((fcntl(fd, F_GETFL) & O_DSYNC) && fails(fd)) return -1;
   return ((ssize_t (*)(int, const struct iovec *, int, off_t))dlsym(RTLD_NEXT, "pwritev64"))(fd, parts, count, at);
 }
 ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) { return pwritev64(fd, parts, count, at); }
@@ -155,6 +163,7 @@ withFailures(
     writeFileSync(breakFile(broken), '');
     // Through another node: the one that fails acknowledges nothing any more.
     await append(cluster, other, 3, 100);
+    await until('it has ended', () => !process.running);
     t.deepEqual(await process.exited, { code: 70, signal: null });
     t.regex(
       readFileSync(cluster.logFile(broken), 'utf8'),
