@@ -73,16 +73,18 @@ async function questions({ history }: MonthDirectory, { device, from, to }: Mont
 async function report({ log }: MonthDirectory, order: MonthOrder) {
   const pauses = monitorEventLoopDelay({ resolution: 1 });
   pauses.enable();
-  const begun = performance.now();
+  const [begun, before] = [performance.now(), process.cpuUsage()];
   const derived = await deriveReport(log, order);
   if (typeof derived === 'string') throw new Error(derived);
   const derivedAt = performance.now();
+  const { user, system } = process.cpuUsage(before);
   const names = withoutNames(derived.report);
   await new ReportRenderer().render({ file: derived.file, language: 'ja' }, () => Promise.resolve(names));
   pauses.disable();
   return {
     certified: derived.report.content.devices[0]?.audits.certified ?? 0,
     reportSeconds: rounded((derivedAt - begun) / 1000),
+    reportCpuSeconds: rounded((user + system) / 1e6),
     pagesSeconds: rounded((performance.now() - derivedAt) / 1000),
     longestPauseMs: rounded(pauses.max / 1e6),
   };
