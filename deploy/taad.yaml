@@ -88,6 +88,8 @@ store:
 # How subscribers are told by e-mail, and whom they ask; may be left out. The same on all nodes: whichever leads sends the notices.
 notices:
   contact: +81 3 0000 0000, taa@example.jp
+  # Your name on the monthly reports; without it, that of the cluster.
+  issuer: Example TAA
   # "tls" is starttls, implicit or none. The file of the account has two lines, name and password; without one, none is used.
   smtp:
     {

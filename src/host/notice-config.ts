@@ -16,6 +16,8 @@ export interface SmtpConfig {
 export interface NoticeConfig {
   /** Whom subscribers ask, as it stands in every message; null: nobody is named. */
   readonly contact: string | null;
+  /** Name of the Time Assessment Authority on the reports that it sends; null: that of the cluster. */
+  readonly issuer: string | null;
   /** Null: e-mail waits until a node with a mail server leads. */
   readonly smtp: SmtpConfig | null;
 }
@@ -23,10 +25,11 @@ export interface NoticeConfig {
 const SENDER = /^(?:[^<>\p{Cc}]*<)?[^\s<>@,;:"]+@[^\s<>@,;:"]+>?$/u;
 
 export function readNotices(section: Section | null): NoticeConfig {
-  if (section === null) return { contact: null, smtp: null };
-  section.allow(['contact', 'smtp']);
+  if (section === null) return { contact: null, issuer: null, smtp: null };
+  section.allow(['contact', 'issuer', 'smtp']);
   return {
     contact: section.optionalText('contact'),
+    issuer: section.optionalText('issuer'),
     smtp: section.has('smtp') ? readSmtp(section.section('smtp')) : null,
   };
 }

@@ -6,9 +6,14 @@ import { formatUtcOf } from '../time/utc-label.js';
 import { MailWay } from './mail-way.js';
 import type { NoticeConfig } from './notice-config.js';
 import { NoticePost } from './notice-post.js';
+import { ReportMail } from './report-mail.js';
 import { WebhookWay } from './webhook-way.js';
 
-export function deliverNotices(core: NodeCore, { smtp }: NoticeConfig, notifier: Notifier): NoticePost {
+export function deliverNotices(
+  core: NodeCore,
+  { smtp, issuer }: NoticeConfig,
+  notifier: Notifier,
+): NoticePost {
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
   const webhook = new WebhookWay({
@@ -23,6 +28,7 @@ export function deliverNotices(core: NodeCore, { smtp }: NoticeConfig, notifier:
       }),
     now: () => formatUtcOf(environment.clockReading()),
   });
+  const reports = new ReportMail(core, issuer ?? cluster);
   return new NoticePost(
     {
       isOnDuty: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
@@ -31,6 +37,8 @@ export function deliverNotices(core: NodeCore, { smtp }: NoticeConfig, notifier:
       mailbox: (subscriber) => core.authority.mailbox(subscriber),
       details: (hash) => new Promise((resolve) => core.letters.details(hash, resolve)),
       write: (notice, to) => new Promise((resolve) => core.letters.write(notice, to, resolve)),
+      files: (letter, to) => reports.filesOf(letter, to),
+      close: () => reports.close(),
       // What could not be committed is sent again, by whoever leads then.
       record: (results) => new Promise((resolve) => core.testimony.noticesSent(results, () => resolve())),
     },

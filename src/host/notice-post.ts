@@ -1,10 +1,11 @@
 /**
  * Delivers notices to the contacts of subscribers. The leader does it; its successor goes on from what is on record. So a message may be
  * sent twice, with the same number, and none is left out. Each contact gets its messages in their order. Who cannot be reached is
- * tried again after pauses that grow to an hour, for as long as the notice is owed.
+ * tried again after pauses that grow to an hour, for as long as the notice is owed; that is on record at the first failure, and
+ * once a day from then on.
  */
 
-import type { Contact, SubscriberDetails } from '../authority/subscriber-details.js';
+import type { Contact, Language, SubscriberDetails } from '../authority/subscriber-details.js';
 import type { Mailbox } from '../authority/subscribers.js';
 import { MAX_NOTICES_SENT, type NoticeSent } from '../authority/testimony.js';
 import type { Notifier } from '../node/environment.js';
@@ -17,14 +18,24 @@ export type Attempt =
   /** It never will. */
   | { readonly kind: 'refused'; readonly reply: string }
   /** Not now. */
-  | { readonly kind: 'later'; readonly why: string }
+  | { readonly kind: 'later'; readonly why: string; readonly reply?: string }
   /** Nobody can be reached on this way. */
   | { readonly kind: 'away'; readonly why: string };
+
+export interface Attachment {
+  readonly name: string;
+  /** Media type. */
+  readonly type: string;
+  readonly bytes: Uint8Array;
+}
 
 export interface Envelope {
   readonly letter: Letter;
   readonly subscriber: string;
   readonly address: string;
+  readonly language: Language;
+  /** Only e-mail has any. */
+  readonly files: readonly Attachment[];
 }
 
 /** How messages leave this node. */
@@ -44,8 +55,11 @@ export interface PostOffice {
   readonly mailbox: (subscriber: string) => Mailbox;
   readonly details: (hash: Uint8Array) => Promise<SubscriberDetails | null>;
   readonly write: (notice: number, to: SubscriberDetails) => Promise<Letter | null>;
+  /** What goes with a letter by e-mail; null: it is not at this node yet. Never rejects. */
+  readonly files: (letter: Letter, to: SubscriberDetails) => Promise<readonly Attachment[] | null>;
   /** Resolves when it is on record, or was given up. */
   readonly record: (results: readonly NoticeSent[]) => Promise<void>;
+  readonly close: () => void;
 }
 
 const LOOK_MS = 1_000;
@@ -55,6 +69,11 @@ const MOST_AT_ONCE = 8;
 const PAUSES_MS = [60_000, 120_000, 300_000, 600_000, 1_200_000, 3_600_000] as const;
 /** While the way itself fails: it is back for everybody at once, and one message finds out. */
 const LONGEST_AWAY_MS = 300_000;
+/** Nodes fetch a report from each other within seconds. */
+const FILES_MS = 2_000;
+const DAY_MS = 86_400_000;
+
+type Sent = Omit<NoticeSent, 'outcome' | 'reply'>;
 
 /** One contact of one subscriber. */
 interface Lane {
@@ -65,6 +84,8 @@ interface Lane {
   failures: number;
   /** Unit: ms, as `now`. */
   notBefore: number;
+  /** When it was last put on record that this contact is not reached; null: it is. Unit: ms, as `now`. */
+  deferredAt: number | null;
 }
 
 interface Rest {
@@ -150,6 +171,7 @@ export class NoticePost {
 
   close(): void {
     clearInterval(this.#timer);
+    this.#office.close();
     for (const way of Object.values(this.#ways)) way?.close();
   }
 
@@ -158,7 +180,7 @@ export class NoticePost {
     const details = Buffer.from(hash).toString('hex');
     const known = this.#lanes.get(key);
     if (known?.details === details) return known;
-    const lane: Lane = { details, next: 0, failures: 0, notBefore: 0 };
+    const lane: Lane = { details, next: 0, failures: 0, notBefore: 0, deferredAt: null };
     this.#lanes.set(key, lane);
     return lane;
   }
@@ -168,6 +190,7 @@ export class NoticePost {
     notice: number,
     lane: Lane,
   ): Promise<void> {
+    const sent = { ...to, notice };
     const said = await this.#office.details(to.details);
     const contact = said?.contacts[to.contact];
     // Erased, or not here yet.
@@ -178,11 +201,13 @@ export class NoticePost {
     const way = this.#ways[contact.way];
     if (way === null) {
       this.#tellNoMail();
+      this.#defer(sent, lane, 'no mail server');
       lane.notBefore = this.#now() + LONGEST_AWAY_MS;
       return;
     }
     const away = this.#away.get(contact.way)?.notBefore ?? 0;
     if (away > this.#now()) {
+      this.#defer(sent, lane, UNREACHABLE);
       lane.notBefore = away;
       return;
     }
@@ -191,29 +216,38 @@ export class NoticePost {
       this.#pause(lane);
       return;
     }
-    const attempt = await way.send({ letter, subscriber: to.subscriber, address: contact.address });
-    this.#judge({ ...to, notice }, contact.way, attempt, lane);
+    const files = contact.way === 'email' ? await this.#office.files(letter, said) : [];
+    if (files === null) {
+      lane.notBefore = this.#now() + FILES_MS;
+      return;
+    }
+    const envelope = { letter, subscriber: to.subscriber, address: contact.address, language: said.language };
+    this.#judge(sent, contact.way, await way.send({ ...envelope, files }), lane);
   }
 
-  #judge(
-    sent: Omit<NoticeSent, 'outcome' | 'reply'>,
-    way: Contact['way'],
-    attempt: Attempt,
-    lane: Lane,
-  ): void {
+  #judge(sent: Sent, way: Contact['way'], attempt: Attempt, lane: Lane): void {
     if (attempt.kind === 'away') {
+      this.#defer(sent, lane, UNREACHABLE);
       this.#becameAway(way, attempt.why);
       return;
     }
     this.#away.delete(way);
     if (attempt.kind === 'later') {
+      this.#defer(sent, lane, attempt.reply ?? UNREACHABLE);
       this.#pause(lane);
       return;
     }
     lane.next = sent.notice + 1;
     lane.failures = 0;
+    lane.deferredAt = null;
     this.#results.push({ ...sent, outcome: attempt.kind, reply: attempt.reply.slice(0, 32) });
     if (attempt.kind === 'refused') this.#tellRefused(sent, attempt.reply);
+  }
+
+  #defer(sent: Sent, lane: Lane, reply: string): void {
+    if (lane.deferredAt !== null && this.#now() - lane.deferredAt < DAY_MS) return;
+    lane.deferredAt = this.#now();
+    this.#results.push({ ...sent, outcome: 'deferred', reply });
   }
 
   #pause(lane: Lane): void {
@@ -242,7 +276,7 @@ export class NoticePost {
     this.#isRecording = false;
   }
 
-  #tellRefused({ subscriber, contact, notice }: Omit<NoticeSent, 'outcome' | 'reply'>, reply: string): void {
+  #tellRefused({ subscriber, contact, notice }: Sent, reply: string): void {
     this.#notifier.notify({
       severity: 'warning',
       code: 'NOTICE_REFUSED',
@@ -258,6 +292,9 @@ export class NoticePost {
     this.#notifier.notify({ severity: 'warning', code: 'NOTICES_WAIT', message: NO_MAIL });
   }
 }
+
+/** On record in the place of an answer. */
+const UNREACHABLE = 'unreachable';
 
 const NO_MAIL =
   'subscribers wait for e-mail, and this node, which leads, has no mail server: add notices.smtp to its configuration';

@@ -62,5 +62,7 @@ export class WebhookWay implements Way {
 function judged(status: number): Attempt {
   const reply = String(status);
   if (status >= 200 && status < 300) return { kind: 'delivered', reply };
-  return FINAL.includes(status) ? { kind: 'refused', reply } : { kind: 'later', why: `HTTP ${status}` };
+  return FINAL.includes(status)
+    ? { kind: 'refused', reply }
+    : { kind: 'later', why: `HTTP ${status}`, reply };
 }

@@ -21,3 +21,9 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
   if (own === null) parsed.set(key, template);
   return fill(template, values);
 }
+
+/** Above the text of an e-mail that lacks some of its files. */
+export const withoutFiles = (names: readonly string[], language: Language): string =>
+  language === 'ja'
+    ? `次のファイルは、このメールに添付できませんでした。taactl report get で取得するか、お問い合わせください：${names.join('、')}`
+    : `These files could not be attached to this e-mail. Fetch them with taactl report get, or ask us: ${names.join(', ')}`;

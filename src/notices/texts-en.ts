@@ -166,7 +166,8 @@ Please check that none of your devices is still stopped.`,
     `The report on the audits of {month} is ready.
 It replaces an earlier report (correction {correction}).
 
-taactl report fetches and verifies it. Please keep it.`,
+E-mail has it attached: pages (PDF), a table (CSV), and the report itself (.cbor) with its receipt.
+Please keep the last two: they are the evidence, and taactl report verify checks them. The SDK and taactl report get fetch them as well.`,
   ),
   keyCompromised: letter(
     'A key may be in the hands of others',

@@ -18,7 +18,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 {changes}
 
 変更後の条件を満たさない時刻監査は不合格となり、その間はタイムスタンプを発行できません。
-装置の時刻精度が新しい条件を満たすことをご確認ください。`,
+機器の時刻精度が新しい条件を満たすことをご確認ください。`,
   ),
   deviceStopped: letter(
     'タイムスタンプ発行の停止指示',
@@ -26,8 +26,8 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 日時: {at}
 理由: {reason}
 
-停止が解除されるまで、この装置はタイムスタンプを発行できません。時刻差証明書も発行されません。
-装置が停止していることをご確認のうえ、下記へご連絡ください。`,
+停止が解除されるまで、この機器はタイムスタンプを発行できません。時刻差証明書も発行されません。
+機器が停止していることをご確認のうえ、下記へご連絡ください。`,
   ),
   deviceReleased: letter(
     'タイムスタンプ発行停止の解除',
@@ -42,8 +42,8 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
     `{device} が時刻監査に不合格となりました。
 発生日時: {since}
 
-合格するまで、この装置はタイムスタンプを発行できません。
-装置の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。`,
+合格するまで、この機器はタイムスタンプを発行できません。
+機器の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。`,
   ),
   deviceStillFailing: letter(
     '時刻監査の不合格が続いています',
@@ -51,7 +51,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 発生日時: {since}
 これまでの不合格: {failures} 回
 
-合格するまで、この装置はタイムスタンプを発行できません。装置の時刻と、その同期元をご確認ください。`,
+合格するまで、この機器はタイムスタンプを発行できません。機器の時刻と、その同期元をご確認ください。`,
   ),
   deviceRecovered: letter(
     '時刻監査の合格（回復）',
@@ -81,7 +81,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
     `サービスは次の日時までに復旧する見込みです。
 復旧見込み: {until}
 対象拠点: {site}
-対象装置: {device}
+対象機器: {device}
 
 {words}
 
@@ -93,12 +93,12 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 開始: {from}
 終了予定: {until}
 対象拠点: {site}
-対象装置: {device}
+対象機器: {device}
 
 {words}
 
-停止中に監査を受けられない装置は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
-他の拠点に接続できる装置は、そのまま監査を受けられます。接続先の設定をご確認ください。`,
+停止中に監査を受けられない機器は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
+他の拠点に接続できる機器は、そのまま監査を受けられます。接続先の設定をご確認ください。`,
   ),
   disclosureChanged: letter(
     '公開文書の変更',
@@ -115,7 +115,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 開始: {from}
 再開見込み: {until}
 対象拠点: {site}
-対象装置: {device}
+対象機器: {device}
 理由: {reason}
 
 停止中は時刻監査を受けられず、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
@@ -126,7 +126,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
     `サービスを再開しました。
 再開日時: {from}
 対象拠点: {site}
-対象装置: {device}
+対象機器: {device}
 
 次の時刻監査に合格すると、タイムスタンプの発行を再開できます。`,
   ),
@@ -135,7 +135,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
     `サービスを終了します。
 終了日時: {from}
 対象拠点: {site}
-対象装置: {device}
+対象機器: {device}
 理由: {reason}
 
 終了後は時刻監査を受けられません。それまでに、他の時刻監査サービスへの移行をお願いします。
@@ -147,7 +147,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 発生日時: {since}
 復旧見込み: {expected}
 
-時刻差証明書を受け取れない装置は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
+時刻差証明書を受け取れない機器は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
 復旧したときにお知らせします。`,
   ),
   incidentChanged: letter(
@@ -160,25 +160,26 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
     `障害（障害番号 {incident}）は復旧しました。
 期間: {since} から {until} まで
 
-タイムスタンプの発行が止まっている装置がないか、ご確認ください。`,
+タイムスタンプの発行が止まっている機器がないか、ご確認ください。`,
   ),
   reportMade: letter(
     '月次レポートの発行',
-    `{month} の時刻監査報告書を発行しました。
-この報告書は、先に発行した報告書の訂正です（訂正 {correction}）。
+    `{month} の月次レポートを発行しました。
+先に発行したレポートの訂正版です（訂正 {correction}）。
 
-報告書は taactl report で取得し、検証できます。保存をお願いします。`,
+メールには、書面（PDF）、表（CSV）、レポートの原本（.cbor）とその受領証を添付しています。
+原本と受領証は証拠となりますので、保存をお願いします。taactl report verify で検証できます。SDK や taactl report get でも取得できます。`,
   ),
   keyCompromised: letter(
     '鍵の危殆化',
     `次の鍵が、第三者に知られたおそれがあります。この鍵の使用を直ちに止めました。
-装置: {device}
+機器: {device}
 時刻監査局のノード: {node}
 おそれのある期間の始まり: {since}
 理由: {reason}
 登録日時: {at}
 
-この鍵は二度と使えません。装置の鍵の場合は、新しい鍵を作り、証明書を登録してください。
+この鍵は二度と使えません。機器の鍵の場合は、新しい鍵を作り、証明書を登録してください。
 この期間の時刻差証明書の扱いについては、下記へお問い合わせください。`,
   ),
 };

@@ -29,6 +29,7 @@ local_interfaces = 127.0.0.1
 keep_environment =
 deliver_drop_privilege
 tls_advertise_hosts =
+message_size_limit = 1M
 acl_smtp_rcpt = recipient
 begin acl
 recipient:
@@ -52,7 +53,7 @@ full:
   data = :fail: the mailbox is full
 local:
   driver = accept
-  local_parts = ops : grey : notices
+  local_parts = ops : desk : grey : notices
   transport = file
 begin transports
 file:
@@ -118,8 +119,9 @@ export class MailServer {
     for (let look = 0; look < 500; look++) {
       const file = join(this.#directory, 'mail', mailbox);
       const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+      // Exim ends each letter with an empty line; one that it is still writing does not count.
       const found = text.split(/^From .*\n/m).slice(1);
-      if (found.length >= count) return found;
+      if (found.length >= count && text.endsWith('\n\n')) return found;
       await delay(20);
     }
     const log = readFileSync(join(this.#directory, 'log', 'mainlog'), 'utf8');

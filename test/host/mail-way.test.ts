@@ -1,14 +1,16 @@
 /** Notices through a real mail server on loopback, as operators have one: it takes, refuses, greylists, returns, and is away. */
 
+import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { MailWay } from '../../src/host/mail-way.js';
+import { MailWay, MAX_ATTACHED_BYTES } from '../../src/host/mail-way.js';
 import type { SmtpConfig } from '../../src/host/notice-config.js';
-import type { Attempt } from '../../src/host/notice-post.js';
+import type { Attachment, Attempt } from '../../src/host/notice-post.js';
 import { directoryFor } from '../directory-for.js';
 import { freePorts } from '../../src/lab/ports.js';
 import { MailServer, eximPath } from './mail-server.js';
+import { readMail, type Mail } from './read-mail.js';
 
 const mailTest = (title: string, body: (t: ExecutionContext) => Promise<void>): void => {
   if (eximPath === undefined)
@@ -39,11 +41,19 @@ async function withServer(t: ExecutionContext) {
   return { directory, server, way };
 }
 
-const send = (way: MailWay, mailbox: string, subject = 'Stopped', text = 'One line\n'): Promise<Attempt> =>
+const send = (
+  way: MailWay,
+  mailbox: string,
+  subject = 'Stopped',
+  text = 'One line\n',
+  files: readonly Attachment[] = [],
+): Promise<Attempt> =>
   way.send({
     letter: { notice: 42, topic: 'deviceStopped', subject, text, values: {} },
     subscriber: 's-1',
     address: `${mailbox}@yamada.example`,
+    language: 'en',
+    files,
   });
 
 mailTest(
@@ -54,41 +64,45 @@ mailTest(
     const subject = '【時刻監査】停止 Bcc: all@yamada.example';
     const mail = way();
     for (let i = 0; i < 2; i++) t.is((await send(mail, 'ops', subject, text)).kind, 'delivered');
-    const [first = '', second = ''] = await server.letters('ops', 2);
-    const [head = '', body = ''] = first.split(/\n\n(.*)/s);
-    const header = (name: string, of = head): string =>
-      (new RegExp(`^${name}: (.*(?:\n[ \t].*)*)`, 'im').exec(of)?.[1] ?? '').replace(/\n[ \t]/g, ' ');
-    t.is(header('To'), 'ops@yamada.example');
-    t.is(header('Bcc'), '');
-    t.regex(header('From'), /<notices@taa\.example>$/);
-    t.is(decoded(header('Subject')), subject);
-    t.is(header('X-TAA-Notice'), '42');
-    t.regex(header('Message-ID'), /^<notice-42-[0-9a-f]{16}@taa\.example>$/);
-    t.is(header('Message-ID', second), header('Message-ID'));
-    t.is(Buffer.from(body, 'base64').toString().replace(/\r\n/g, '\n').trim(), text.trim());
+    const [first, second] = (await server.letters('ops', 2)).map(readMail) as [Mail, Mail];
+    t.is(first.header('To'), 'ops@yamada.example');
+    t.is(first.header('Bcc'), '');
+    t.regex(first.header('From'), /<notices@taa\.example>$/);
+    t.is(first.header('Subject'), subject);
+    t.is(first.header('X-TAA-Notice'), '42');
+    t.regex(first.header('Message-ID'), /^<notice-42-[0-9a-f]{16}@taa\.example>$/);
+    t.is(second.header('Message-ID'), first.header('Message-ID'));
+    t.is(first.text.trim(), text.trim());
   },
 );
 
-/** A header of RFC 2047 as its reader sees it. */
-const decoded = (value: string): string =>
-  value
-    .replace(/\?= +=\?/g, '?==?')
-    .replace(/=\?UTF-8\?B\?([^?]*)\?=/gi, (_all, base64: string) =>
-      Buffer.from(base64, 'base64').toString('latin1'),
-    )
-    .replace(/=\?UTF-8\?Q\?([^?]*)\?=/gi, (_all, quoted: string) =>
-      quoted
-        .replace(/_/g, ' ')
-        .replace(/=([0-9A-F]{2})/g, (_octet, hex: string) => String.fromCharCode(parseInt(hex, 16))),
-    )
-    .replace(/[\u0080-\u00ff]+/g, (octets) => Buffer.from(octets, 'latin1').toString());
+mailTest('files arrive as they are; those that are too large for the server are named instead', async (t) => {
+  const { server, way } = await withServer(t);
+  const file = (name: string, size: number): Attachment => ({
+    name,
+    type: 'text/csv',
+    bytes: randomBytes(size),
+  });
+  const small = [file('a.pdf', 90_000), file('a.cbor', 10)];
+  const all = [file('huge.csv', MAX_ATTACHED_BYTES), ...small, file('large.csv', 2_000_000)];
+  t.deepEqual(await send(way(), 'ops', 'Report', 'Here it is.\n', all), {
+    kind: 'delivered',
+    reply: '250, 2 of 4 files',
+  });
+  const { text, files } = readMail((await server.letters('ops'))[0] ?? '');
+  t.regex(text, /^These files could not be attached .*: huge\.csv, large\.csv\n\nHere it is/);
+  t.deepEqual(
+    [...files],
+    small.map(({ name, bytes }) => [name, bytes]),
+  );
+});
 
 mailTest('who is refused, greylisted or full: each answer is understood', async (t) => {
   const { directory, server, way } = await withServer(t);
   const mail = way();
   t.deepEqual(await send(mail, 'gone'), { kind: 'refused', reply: '550 5.1.1' });
   const later = await send(mail, 'grey');
-  t.is(later.kind, 'later');
+  t.like(later, { kind: 'later', reply: '451 4.7.1' });
   writeFileSync(join(directory, 'known'), '');
   t.like(await send(mail, 'grey'), { kind: 'delivered' });
   t.is((await send(mail, 'full')).kind, 'delivered', 'the server took it, and returns it');

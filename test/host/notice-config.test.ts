@@ -7,10 +7,11 @@ import { readNotices } from '../../src/host/notice-config.js';
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
 
 test('a mail server needs an address and a sender; the account stands in a file', (t) => {
-  t.deepEqual(readNotices(null), { contact: null, smtp: null });
+  t.deepEqual(readNotices(null), { contact: null, issuer: null, smtp: null });
   t.deepEqual(
     read(`
 contact: TAA service desk, +81 3 0000 0000
+issuer: Example TAA
 smtp:
   server: mail.taa.example:587
   accountFile: smtp-account
@@ -18,6 +19,7 @@ smtp:
 `),
     {
       contact: 'TAA service desk, +81 3 0000 0000',
+      issuer: 'Example TAA',
       smtp: {
         server: { host: 'mail.taa.example', port: 587 },
         tls: 'starttls',

@@ -18,11 +18,16 @@ const letter = (notice: number): Letter => ({
 });
 
 /** Subscribers with one e-mail contact each, and what a node has on record of them. */
-function town(names: readonly string[], answer: (envelope: Envelope, now: number) => Attempt) {
+function town(
+  names: readonly string[],
+  answer: (envelope: Envelope, now: number) => Attempt,
+  files: (now: number) => Envelope['files'] | null = () => [],
+) {
   const record: NoticeSent[] = [];
   const sent: string[] = [];
   const told: string[] = [];
   const notices: number[] = [];
+  const deferred: string[] = [];
   let now = 0;
   const hash = new Uint8Array(32);
   const settled = (subscriber: string): number =>
@@ -50,8 +55,15 @@ function town(names: readonly string[], answer: (envelope: Envelope, now: number
             contacts: [{ way: 'email', address: 'ops@example.jp' }],
           } satisfies SubscriberDetails),
         write: (notice) => Promise.resolve(letter(notice)),
+        files: () => Promise.resolve(files(now)),
+        close: () => undefined,
         record: (results) => {
-          record.push(...results);
+          for (const result of results)
+            if (result.outcome !== 'deferred') record.push(result);
+            else
+              deferred.push(
+                `day ${Math.floor(now / (24 * HOUR))}: ${result.subscriber} ${result.notice} ${result.reply}`,
+              );
           return Promise.resolve();
         },
       },
@@ -77,19 +89,25 @@ function town(names: readonly string[], answer: (envelope: Envelope, now: number
       for (let turn = 0; turn < 20; turn++) await Promise.resolve();
     }
   };
-  return { record, sent, told, notices, open, pass };
+  return { record, deferred, sent, told, notices, open, pass };
 }
 
 const delivered = { kind: 'delivered', reply: '250 2.0.0' } as const;
 
 test('a mail server that is away for a day: nothing is lost, one message at a time finds out, and the order stays', async (t) => {
-  const { record, sent, told, notices, open, pass } = town(['a', 'b'], (_envelope, now) =>
-    now < 24 * HOUR ? { kind: 'away', why: 'ECONNREFUSED' } : delivered,
+  const { record, deferred, sent, told, notices, open, pass } = town(['a', 'b'], (_envelope, now) =>
+    now < 25 * HOUR ? { kind: 'away', why: 'ECONNREFUSED' } : delivered,
   );
   notices.push(5, 6);
   const post = open(() => true);
-  await pass(post, 24 * HOUR);
+  await pass(post, 25 * HOUR);
   t.deepEqual(record, []);
+  t.deepEqual(deferred.sort(), [
+    'day 0: a 5 unreachable',
+    'day 0: b 5 unreachable',
+    'day 1: a 5 unreachable',
+    'day 1: b 5 unreachable',
+  ]);
   t.true(sent.length < 700, `${sent.length} attempts in a day`);
   t.deepEqual(told, ['NOTICES_WAIT']);
   t.regex(post.warnings[0] ?? '', /email wait: ECONNREFUSED/);
@@ -105,10 +123,14 @@ test('a mail server that is away for a day: nothing is lost, one message at a ti
 });
 
 test('greylisting delays one contact, and a refusal ends one message, on record and with the remedy', async (t) => {
-  const { record, told, notices, open, pass } = town(['grey', 'gone', 'well'], ({ subscriber }, now) => {
-    if (subscriber === 'grey' && now < 300_000) return { kind: 'later', why: '451 4.7.1' };
-    return subscriber === 'gone' ? { kind: 'refused', reply: '550 5.1.1' } : delivered;
-  });
+  const { record, deferred, told, notices, open, pass } = town(
+    ['grey', 'gone', 'well'],
+    ({ subscriber }, now) => {
+      if (subscriber === 'grey' && now < 300_000)
+        return { kind: 'later', why: 'greylisted', reply: '451 4.7.1' };
+      return subscriber === 'gone' ? { kind: 'refused', reply: '550 5.1.1' } : delivered;
+    },
+  );
   notices.push(7);
   const post = open(() => true);
   await pass(post, 60_000);
@@ -121,7 +143,7 @@ test('greylisting delays one contact, and a refusal ends one message, on record 
   );
   await pass(post, HOUR);
   t.deepEqual([record.at(-1)?.subscriber, record.length], ['grey', 3]);
-  t.deepEqual(told, ['NOTICE_REFUSED']);
+  t.deepEqual([deferred, told], [['day 0: grey 7 451 4.7.1'], ['NOTICE_REFUSED']]);
   post.close();
 });
 
@@ -147,5 +169,23 @@ test('without a mail server the messages wait, and the node says so once', async
   await pass(post, HOUR);
   t.deepEqual([record, told], [[], ['NOTICES_WAIT']]);
   t.regex(post.warnings[0] ?? '', /notices\.smtp/);
+  post.close();
+});
+
+test('a letter waits for its files, and is not sent without them meanwhile', async (t) => {
+  const report = { name: 'report.pdf', type: 'application/pdf', bytes: new Uint8Array(1) };
+  const attached: Envelope['files'][] = [];
+  const { notices, open, pass } = town(
+    ['a'],
+    ({ files }) => {
+      attached.push(files);
+      return delivered;
+    },
+    (now) => (now < 30_000 ? null : [report]),
+  );
+  notices.push(1);
+  const post = open(() => true);
+  await pass(post, 60_000);
+  t.deepEqual(attached, [[report]]);
   post.close();
 });

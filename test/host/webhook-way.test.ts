@@ -47,6 +47,8 @@ const send = (address: string): Promise<Attempt> =>
     letter: { notice: 42, topic: 'deviceStopped', subject: '停止', text: '"a"\n', values: { device: 'd-1' } },
     subscriber: 's-1',
     address,
+    language: 'ja',
+    files: [],
   });
 
 test('a request says what happened, and anybody who has the log key of the node can verify it', async (t) => {
@@ -77,10 +79,10 @@ test('a redirection is not followed, and only an answer that would always be the
   for (const status of [302, 307, 404, 503, 410])
     answers.push(await send(`http://127.0.0.1:${port}/${status}`));
   t.deepEqual(answers, [
-    { kind: 'later', why: 'HTTP 302' },
-    { kind: 'later', why: 'HTTP 307' },
-    { kind: 'later', why: 'HTTP 404' },
-    { kind: 'later', why: 'HTTP 503' },
+    { kind: 'later', why: 'HTTP 302', reply: '302' },
+    { kind: 'later', why: 'HTTP 307', reply: '307' },
+    { kind: 'later', why: 'HTTP 404', reply: '404' },
+    { kind: 'later', why: 'HTTP 503', reply: '503' },
     { kind: 'refused', reply: '410' },
   ]);
   t.is(calls.length, 5);
