@@ -32,7 +32,7 @@ export function withSource<T>(
     const end = await log.size();
     return work({
       facts,
-      find: (question) => patiently(() => log.find({ ...question, start: 0, end, newest: true })),
+      find: (question) => patiently(() => log.find({ ...question, end, newest: true })),
       evidence: () => evidenceAt(connection, log),
     });
   });
@@ -121,7 +121,7 @@ async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): 
     try {
       return await work({
         facts: factsOf(log.authority, log.genesis.lab),
-        find: ({ filter, limit }) => history.newest(filter, limit),
+        find: (question) => history.newest(question),
         evidence: async () => ({
           ...log,
           genesis: log.genesisFile,

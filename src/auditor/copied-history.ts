@@ -5,6 +5,7 @@
 
 import { equalBytes } from '../base/bytes.js';
 import { Picker } from '../base/cbor-pick.js';
+import type { Question } from '../compliance/core/past.js';
 import { STRETCH, type Stretch } from '../history/stretch.js';
 import { subjectKeys, subjectOf, type RecordFilter } from '../history/subject.js';
 import { matching, SubjectList } from '../history/subject-list.js';
@@ -34,10 +35,17 @@ export class CopiedHistory {
   }
 
   /** Ascending. */
-  async newest(filter: RecordFilter, limit: number): Promise<readonly { index: number; leaf: Uint8Array }[]> {
+  async newest({ filter, limit, start }: Question): Promise<readonly { index: number; leaf: Uint8Array }[]> {
     let found: readonly number[] = [];
-    for (let number = Math.ceil(this.#size / this.#length) - 1; number >= 0 && found.length < limit; number--)
-      found = [...(await this.#leavesIn(number, filter)).slice(-limit), ...found].slice(-limit);
+    const oldest = Math.floor(start / this.#length);
+    for (
+      let number = Math.ceil(this.#size / this.#length) - 1;
+      number >= oldest && found.length < limit;
+      number--
+    ) {
+      const leaves = (await this.#leavesIn(number, filter)).filter((leaf) => leaf >= start);
+      found = [...leaves.slice(-limit), ...found].slice(-limit);
+    }
     const records = [];
     for (const index of found) records.push({ index, leaf: await this.#leaf(index) });
     return records;

@@ -41,7 +41,7 @@ export const lookAt =
   () => {
     const end = core.ledger.size;
     const find: FindRecords = async (question) => {
-      const { leaves } = await history.records({ ...question, start: 0, end, newest: true });
+      const { leaves } = await history.records({ ...question, end, newest: true });
       const found = [];
       for (const index of leaves)
         found.push({ index, leaf: await asked<Uint8Array>((done) => core.ledger.leaf(index, done)) });

@@ -46,6 +46,8 @@ export interface Reporting {
   readonly notifier: Notifier;
 }
 
+const FOR_THE_CLOCK_S = 1_800;
+
 export function reportDaily(node: Reporting): DailyTurn {
   let told = '';
   return new DailyTurn(async (closed) => {
@@ -69,6 +71,8 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
   // Cut off from the others, it would read all files every minute for nothing.
   if (core.authority.stateMachineVersion() < 6 || member === undefined || core.raft.status().leader === null)
     return false;
+  // The clocks in it would be missing for a day. But a node that never finds the time reports all the same.
+  if (node.host.offset() === null && process.uptime() < FOR_THE_CLOCK_S) return false;
   const last = await lastReport(node);
   const { files, host } = await installation(config, closed);
   const now = Number(posixNsFromTai(taiNs(core.clusterTimeNow), node.clock.leapTable) / NS_PER_S);

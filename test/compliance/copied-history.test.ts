@@ -47,8 +47,8 @@ test('a copy gives the same table whatever its history is like, and reads only w
       },
     };
     const history = new CopiedHistory(directory, log, leaves.length, LENGTH);
-    const table = await gatherTable(schemes['japan-taa'], story.look().facts, ({ filter, limit }) =>
-      history.newest(filter, limit),
+    const table = await gatherTable(schemes['japan-taa'], story.look().facts, (question) =>
+      history.newest(question),
     );
     history.close();
     t.deepEqual(table, await story.table());

@@ -87,8 +87,13 @@ export class Story {
       leaf,
       about: subjectOf(recordOf(leaf) ?? new Map()),
     }));
-    const find: FindRecords = ({ filter, limit }) =>
-      Promise.resolve(leaves.filter(({ about }) => isAbout(about, filter)).slice(-limit));
+    const find: FindRecords = ({ filter, limit, start }) =>
+      Promise.resolve(
+        leaves
+          .slice(start)
+          .filter(({ about }) => isAbout(about, filter))
+          .slice(-limit),
+      );
     return { facts: factsOf(this.cluster.authority, false), find };
   };
 

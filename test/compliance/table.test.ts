@@ -341,6 +341,35 @@ test('a monthly report is green once it is confirmed and has reached a contact, 
   t.deepEqual(seen, ['amber', 'red', 'red', 'red', 'green', 'green']);
 });
 
+test('a contact that is given after a report does not make that report delivered', async (t) => {
+  const story = new Story();
+  const hash = sha256(text('report'));
+  story.cluster.device('tsa');
+  story.passDays(36);
+  const report = { subscriber: 's-1', month: 2026 * 12 + 10, number: 1, hash };
+  story.cluster.propose('n1', { kind: 'report', ...report, says: hash, document: hash, size: 2 });
+  const notice = (story.cluster.propose('n2', { kind: 'reportDerived', ...report }).leaf ?? 0) + 1;
+  story.giveContact('s-1');
+  t.like((await story.row('O1.5')).findings, [
+    { colour: 'red', remedy: [`taactl subscriber set s-1 --email ADDRESS --again ${notice}`] },
+  ]);
+});
+
+test('a subscriber whose devices have been stopped for three months is owed nothing', async (t) => {
+  const story = new Story();
+  story.order({
+    command: 'stopClient',
+    device: story.cluster.device('tsa'),
+    reason: 'the contract has ended',
+  });
+  const isAsked = async (): Promise<boolean> =>
+    (await story.row('O1 H')).findings.some(({ paper }) => paper?.kind === 'contract');
+  story.passDays(89);
+  t.true(await isAsked());
+  story.passDays(2);
+  t.false(await isAsked());
+});
+
 test('by ETSI EN 319 421, a clock is within its accuracy while its certificate lasts', async (t) => {
   const story = new Story();
   const { cluster } = story;

@@ -15,6 +15,8 @@ export interface Question {
   readonly filter: RecordFilter & { readonly type?: RecordType };
   /** So many of the newest. */
   readonly limit: number;
+  /** None before this leaf. */
+  readonly start: number;
 }
 
 export interface Leaf {
@@ -32,18 +34,18 @@ export interface PastRecord {
 export const secondsOf = (tai: bigint): PosixSeconds =>
   Number(posixNsFromTai(taiNs(tai), builtinLeapTable) / NS_PER_S);
 
-const keyOf = ({ filter: { type, node, device, person }, limit }: Question): string =>
-  JSON.stringify([type, node, device, person, limit]);
+const keyOf = ({ filter: { type, node, device, person }, limit, start }: Question): string =>
+  JSON.stringify([type, node, device, person, limit, start]);
 
 export class Past {
   readonly #answers = new Map<string, readonly PastRecord[]>();
   readonly #open = new Map<string, Question>();
 
   /** The newest first. */
-  records(filter: Question['filter'], limit: number): readonly PastRecord[] {
-    const key = keyOf({ filter, limit });
+  records(filter: Question['filter'], limit: number, start = 0): readonly PastRecord[] {
+    const key = keyOf({ filter, limit, start });
     const answer = this.#answers.get(key);
-    if (answer === undefined) this.#open.set(key, { filter, limit });
+    if (answer === undefined) this.#open.set(key, { filter, limit, start });
     return answer ?? [];
   }
 

@@ -4,7 +4,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import { checks } from './checks/index.js';
 import { entryFindings } from './checks/register.js';
 import { sitesOf, type ClusterFacts } from './cluster-facts.js';
-import { needsVersion6, worstOf, type Colour, type Finding, type Scene, type Words } from './finding.js';
+import { DAY, needsVersion6, worstOf, type Colour, type Finding, type Scene, type Words } from './finding.js';
 import type { Past } from './past.js';
 import type { Row, Scheme } from './scheme.js';
 
@@ -29,17 +29,32 @@ export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
 /** Only valid if it leaves no question of `past` unanswered. @throws CborError for a record that is not as its type says */
 export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table {
   const last = past.newest({});
-  const facts = { ...given, members: byId(given.members), devices: byId(given.devices) };
-  const judge = rowJudge({ facts, past, now: last?.time ?? 0 });
+  const now = last?.time ?? 0;
+  const devices = byId(inService({ facts: given, past, now }));
+  const facts = { ...given, members: byId(given.members), devices };
+  const judge = rowJudge({ facts, past, now });
   return {
     title: scheme.title,
     cluster: facts.cluster,
     laboratory: facts.laboratory,
-    time: last?.time ?? 0,
+    time: now,
     size: last === undefined ? 0 : last.leaf + 1,
     sites: sitesOf(facts),
     sections: scheme.sections.map(({ title, rows }) => ({ title, rows: rows.map(judge) })),
   };
+}
+
+/** By then the report on its last month is through. */
+const RETIRED_AFTER = 90 * DAY;
+const STOPS = 256;
+
+/** A device that was measured stays registered for ever. One that is stopped for long has left, and is owed no drill and no contract. */
+function inService({ facts: { devices }, past, now }: Scene): ClusterFacts['devices'] {
+  if (!devices.some(({ stopped }) => stopped)) return devices;
+  const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
+  const lately = new Set(recent.map(({ fields }) => fields.text('device')));
+  // With so many there may be more.
+  return recent.length === STOPS ? devices : devices.filter(({ id, stopped }) => !stopped || lately.has(id));
 }
 
 /** In which order somebody lists them must not show in the table. */
@@ -87,7 +102,7 @@ export interface Task {
   readonly rows: readonly string[];
 }
 
-/** Each thing that is not green once, red first. */
+/** Each thing that is not green once, red first. The TAA policy comes last of those: it states what the others set. */
 export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
   const tasks = new Map<string, Task>();
   for (const { id, findings } of rows)
@@ -95,6 +110,7 @@ export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
       const key = identityOf(finding);
       tasks.set(key, { finding, rows: [...(tasks.get(key)?.rows ?? []), id] });
     }
-  const isAmber = ({ finding }: Task): number => Number(finding.colour === 'amber');
-  return [...tasks.values()].sort((a, b) => isAmber(a) - isAmber(b));
+  const rank = ({ finding: { colour, remedy } }: Task): number =>
+    colour === 'amber' ? 2 : Number(remedy.some((line) => line.startsWith('taactl practice')));
+  return [...tasks.values()].sort((a, b) => rank(a) - rank(b));
 }

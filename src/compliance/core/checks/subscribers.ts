@@ -173,12 +173,13 @@ export const reportsDelivered = sinceVersion6((scene) => {
   if (owed.length === 0)
     return [amber('no monthly report has been due yet', 'まだ月次レポートの期日が来ていません')];
   const confirmed = confirmedReports(scene, name);
-  const [known, refused] = [contactsOf(scene), refusing(scene)];
-  // Its notice is the record behind the one that confirms it.
-  const isSent = (id: string, { leaf }: PastRecord): boolean =>
-    !refused.has(id) && known.get(id)?.contacts.some((settled) => settled > leaf + 1) === true;
+  const delivered = deliveries(scene, Math.min(...[...confirmed.values()].map(({ leaf }) => leaf)));
   const lacking = owed.filter((id) => !confirmed.has(id));
-  const unsent = [...confirmed].flatMap(([id, record]) => (isSent(id, record) ? [] : [id])).sort();
+  // Its notice is the record behind the one that confirms it.
+  const untold = [...confirmed].filter(
+    ([id, { leaf }]) => owed.includes(id) && !delivered.has(`${leaf + 1} ${id}`),
+  );
+  const [first] = untold;
   const due = dateOf(dueOn(month));
   if (lacking.length > 0)
     return [
@@ -188,23 +189,42 @@ export const reportsDelivered = sinceVersion6((scene) => {
         { remedy: ['taactl report list'] },
       ),
     ];
-  if (unsent.length > 0)
+  if (first !== undefined) {
+    const who = someOf(untold.map(([id]) => id));
+    const remedy = [`taactl subscriber set ${word(first[0])} --email ADDRESS --again ${first[1].leaf + 1}`];
     return [
-      red(
-        `the report on ${name} has not reached ${someOf(unsent)}`,
-        `${name} のレポートが届いていない加入者：${someOf(unsent)}`,
-        setContact(unsent),
-      ),
+      red(`the report on ${name} has not reached ${who}`, `${name} のレポートが届いていない加入者：${who}`, {
+        remedy,
+      }),
     ];
-  const records = [...confirmed.values()].slice(0, FEW);
+  }
+  const records = [...confirmed]
+    .slice(0, FEW)
+    .flatMap(([id, record]) => [record, delivered.get(`${record.leaf + 1} ${id}`)]);
   return [
     green(
-      `the reports on ${name} are confirmed, kept and sent (${owed.length})`,
-      `${name} のレポート ${owed.length} 件を確定・保管し、送付しました`,
+      `the reports on ${name} are confirmed and kept, and a contact of each subscriber has its notice (${owed.length})`,
+      `${name} のレポート ${owed.length} 件を確定・保管し、その通知が各加入者の連絡先に届いています`,
       { records },
     ),
   ];
 });
+
+/** Records of deliveries in two months. */
+const DELIVERIES = 8_192;
+
+/** Where a delivery is on record, by notice and subscriber. The state does not say: it also settles what never arrived. */
+function deliveries({ past }: Scene, start: number): ReadonlyMap<string, PastRecord> {
+  const records = Number.isFinite(start) ? past.records({ type: 'noticesSent' }, DELIVERIES, start) : [];
+  return new Map(
+    records.flatMap((record) =>
+      record.fields
+        .maps('results', readNoticeSent)
+        .filter(({ outcome }) => outcome === 'delivered')
+        .map(({ notice, subscriber }) => [`${notice} ${subscriber}`, record] as const),
+    ),
+  );
+}
 
 /** Those with a device that was registered before then. One that is not among the latest registrations is taken to be. */
 function subscribersBefore({ facts, past }: Scene, time: number): readonly string[] {
