@@ -73,9 +73,10 @@ void (async () => {
   }
   const { sequence } = await client.permitted(60_000);
   const { receipt, measuredAt } = client.lastCertificate();
+  const report = await client.report('2026-11').catch(({ code }) => code);
   await client.close();
   const { ok } = verifyCertificateBundle(null, receipt, trustOfGenesis(verifyGenesis(genesis, nodeVerifier).genesis), nodeVerifier);
-  console.log(JSON.stringify({ sequence, ok, measuredAt: String(measuredAt) }));
+  console.log(JSON.stringify({ sequence, ok, report, measuredAt: String(measuredAt) }));
 })();
 `;
 
@@ -89,6 +90,7 @@ test('a bundled SDK died in connect(), because proto/ was missing', async (t) =>
   const told = JSON.parse(stdout) as Record<string, unknown>;
   // On a busy machine the first audit may be inconclusive.
   t.true(told['ok'] === true && (told['sequence'] as number) >= 1, stdout);
+  t.is(told['report'], 'NOT_FOUND', 'it knows the other services, too');
   // More than 2^53: 64-bit numbers are whole.
   const ahead = BigInt(told['measuredAt'] as string) - BigInt(Date.now()) * 1_000_000n;
   t.true(ahead > -120_000_000_000n && ahead < 60_000_000_000n, `${ahead}`);
