@@ -18,25 +18,27 @@ const DEVICES = 3;
 export type ReadPart = (part: number) => Uint8Array;
 
 /** Where it lies and what it covers, to keep at hand for each of thousands. */
-export type Outline = Pick<Contents, 'first' | 'end' | 'lastHash' | 'measured'>;
+export type Outline = Pick<Contents, 'first' | 'end' | 'lastHash' | 'measured' | 'types'>;
 
 /** @throws CborError */
 export function outlineOf(read: ReadPart): Outline {
-  const { first, end, lastHash, measured } = decodeContents(read(CONTENTS));
-  return { first, end, lastHash, measured };
+  const { first, end, lastHash, measured, types } = decodeContents(read(CONTENTS));
+  return { first, end, lastHash, measured, types };
 }
 
 export class StoredStretch implements Stretch {
   readonly first: number;
   readonly end: number;
   readonly measured: Period | null;
+  readonly #types: readonly string[];
   readonly #read: ReadPart;
 
   /** Its methods throw CborError or RangeError if a part is not what was stored, and whatever `read` throws. */
-  constructor({ first, end, measured }: Omit<Outline, 'lastHash'>, read: ReadPart) {
+  constructor({ first, end, measured, types }: Omit<Outline, 'lastHash'>, read: ReadPart) {
     this.first = first;
     this.end = end;
     this.measured = measured;
+    this.#types = types;
     this.#read = read;
   }
 
@@ -47,6 +49,7 @@ export class StoredStretch implements Stretch {
   }
 
   leavesAbout(filter: RecordFilter): readonly number[] {
+    if (filter.type !== undefined && !this.#types.includes(filter.type)) return [];
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
   }
 

@@ -13,11 +13,13 @@ export interface Contents extends InCommon {
   /** RFC 6962 leaf hash of its last leaf: it was made from this log. */
   readonly lastHash: Uint8Array;
   readonly measured: Period | null;
+  /** Of its records, each once: who asks for a rare one need not read the subjects of every stretch. */
+  readonly types: readonly string[];
   /** In the order of their parts. */
   readonly devices: readonly string[];
 }
 
-const VERSION = 2;
+const VERSION = 3;
 
 export const encodeContents = ({ terms, measured, ...contents }: Contents): Uint8Array =>
   encode({
@@ -36,6 +38,7 @@ export const decodeContents = (encoded: Uint8Array): Contents =>
       end: reader.uint('end'),
       lastHash: reader.bytes('lastHash', { length: 32 }),
       measured: reader.value('measured') === null ? null : reader.map('measured', readPeriod),
+      types: reader.array('types', (type, path) => asText(type, {}, path)),
       devices: reader.array('devices', (device, path) => asText(device, {}, path)),
       terms: reader.maps('terms', readTerms),
       endings: reader.array('endings', (reason, path) => asText(reason, {}, path)),

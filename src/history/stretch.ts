@@ -105,6 +105,7 @@ export class GrowingStretch implements Stretch {
       end: this.end,
       lastHash: this.lastHash,
       measured: this.#measured,
+      types: [...new Set(this.#subjects.subjects.map(({ type }) => type))],
       devices: [...this.#audits.keys()],
       ...tables.inCommon,
     });
