@@ -24,7 +24,7 @@ import { readGenesisFile } from './trust.js';
 export async function ownReports(
   { connection }: Connected,
   named: string | undefined,
-): Promise<readonly Omit<ReportRecord, 'size'>[]> {
+): Promise<readonly Omit<ReportRecord, 'size' | 'document'>[]> {
   await connection.askNewest();
   const { subscriber, reports } = (await connection.call('ListReports', {})).value;
   if (named !== undefined && named !== subscriber)

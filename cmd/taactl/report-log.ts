@@ -14,6 +14,8 @@ export interface Reports {
   readonly size: number;
   readonly upTo: (size: number) => ReportLog;
   readonly body: ReadBody;
+  /** A file as the nodes keep it; null where it cannot be had so. */
+  readonly document: (hash: Uint8Array) => Promise<Uint8Array | null>;
 }
 
 /** Leaves that a node sends at once. */
@@ -31,7 +33,16 @@ export async function withReports<T>(
   const { LogReader } = await import('../../src/operator/log-reader.js');
   return withConnection(flags, session, async ({ connection }) => {
     await connection.askNewest();
-    return work(await reportsOf(new LogReader(connection)));
+    const { fetchDocument } = await import('../../src/operator/documents.js');
+    const { withFoundRecords } = await import('./found-records.js');
+    const reader = new LogReader(connection);
+    const scanned = await reportsOf(reader);
+    return work({
+      ...scanned,
+      upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
+      // Whatever keeps it back, the report can still be derived.
+      document: (hash) => fetchDocument(connection, hash).catch(() => null),
+    });
   });
 }
 
@@ -42,6 +53,7 @@ async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Pro
   return {
     size: await log.size(),
     upTo: (size) => scannedLog(read, size),
+    document: () => Promise.resolve(null),
     body: async (hash) => {
       try {
         return (await log.body(hash)).body;
@@ -61,6 +73,8 @@ export interface ReportRecord {
   readonly node: string;
   readonly hash: Uint8Array;
   readonly size: number;
+  /** By which nodes keep the file. */
+  readonly document: Uint8Array;
   confirmedBy: string | null;
   confirmedLeaf: number | null;
   disputedBy: string | null;
@@ -82,6 +96,7 @@ export async function reportsIn(log: Reports): Promise<readonly ReportRecord[]> 
         node,
         hash: record.bytes('hash'),
         size: record.uint('size'),
+        document: record.bytes('document'),
         ...{ confirmedBy: null, confirmedLeaf: null, disputedBy: null },
       });
       continue;

@@ -2,7 +2,7 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import { equalBytes, hexOf } from '../../src/base/bytes.js';
-import { decodeReport } from '../../src/report/core/format.js';
+import { decodeReport, reportHash } from '../../src/report/core/format.js';
 import type { DerivedReport } from '../../src/report/derive.js';
 import { formatMonth, parseMonth, type Month } from '../../src/time/month.js';
 import { languages } from '../../src/authority/subscriber-details.js';
@@ -119,7 +119,7 @@ async function derivedAgain(log: Reports, record: ReportRecord): Promise<Derived
   );
 }
 
-const differs = (record: ReportRecord, derived: DerivedReport): CliError =>
+const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash'>): CliError =>
   new CliError(
     exitCodes.verificationFailed,
     'REPORT_DIFFERS',
@@ -179,7 +179,12 @@ type Obtain = (
 const fromLog: Obtain = (flags, session, wanted) =>
   withReports(flags, session, async (log) => {
     const record = await recordWanted(log, wanted);
-    const derived = await derivedAgain(log, record);
+    // What a second site has confirmed need not be derived a third time, which means reading the whole month.
+    const file = record.confirmedBy === null ? null : await log.document(record.document);
+    const derived =
+      file === null
+        ? await derivedAgain(log, record)
+        : { file, hash: reportHash(file), report: decodeReport(file) };
     if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
     const { namesIn, renderedReport } = await import('./report-file.js');
     const contents = await renderedReport(derived, () => namesIn(log, derived.report), flags);
