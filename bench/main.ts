@@ -6,6 +6,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { messageFlags } from '../src/host/collector.js';
 import { audit } from './audit.js';
+import { beside } from './beside.js';
 import { clock } from './clock.js';
 import { compaction } from './compaction.js';
 import { crowd } from './crowd.js';
@@ -20,6 +21,7 @@ import { steady } from './steady.js';
 
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
   audit,
+  beside,
   clock,
   compaction,
   crowd,

@@ -24,7 +24,10 @@ export async function startCluster(options: LabClusterOptions): Promise<LabClust
   return cluster;
 }
 
-export type TaaTargetOptions = Pick<LabClusterOptions, 'peerAddress' | 'nodeEnvironment'> & {
+export type TaaTargetOptions = Pick<
+  LabClusterOptions,
+  'peerAddress' | 'nodeEnvironment' | 'process' | 'stateMachineVersion'
+> & {
   /** Number of connections that send each record as a message of its own; null: one that coalesces. */
   readonly streams?: number | null;
 };
@@ -53,13 +56,8 @@ export class TaaTarget implements Target {
   }
 
   static async start(directory: string, options: TaaTargetOptions = {}): Promise<TaaTarget> {
-    const { streams = null, peerAddress, nodeEnvironment } = options;
-    const cluster = await startCluster({
-      directory,
-      policy: new Map(),
-      ...(peerAddress && { peerAddress }),
-      ...(nodeEnvironment && { nodeEnvironment }),
-    });
+    const { streams = null, ...ofCluster } = options;
+    const cluster = await startCluster({ directory, policy: new Map(), ...ofCluster });
     return new TaaTarget(cluster, streams);
   }
 

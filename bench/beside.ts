@@ -1,0 +1,86 @@
+/** Has this build lost anything against another one? Appends, and the start of a node, in turns. */
+
+import { rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { closedLoop } from './closed-loop.js';
+import { whenInterrupted } from './interrupt.js';
+import { cpuSeconds, workDirectory } from './machine.js';
+import { optionError, optionsOf, positive } from './options.js';
+import { print } from './print.js';
+import { median, rounded } from './statistics.js';
+import { TaaTarget } from './taa-target.js';
+
+const USAGE = '--checkout DIRECTORY, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
+/** Code is slower until V8 has compiled it. */
+const WARM_MS = 10_000;
+
+type Figures = Readonly<Record<string, number>>;
+
+export async function beside(args: readonly string[]): Promise<void> {
+  const defaults = { checkout: '', concurrency: '64', rounds: '5', seconds: '3', dir: '/var/tmp' };
+  const values = optionsOf(args, defaults, USAGE);
+  if (values.checkout === '') throw optionError('--checkout names the other build', USAGE);
+  const concurrency = Math.floor(positive('concurrency', values.concurrency, 1, USAGE));
+  const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
+  const runMs = 1000 * positive('seconds', values.seconds, 0.1, USAGE);
+  const directory = workDirectory(values.dir);
+  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
+  const orderly = whenInterrupted(removeDirectory);
+  const targets: TaaTarget[] = [];
+  const appends = async (target: TaaTarget, warmMs = runMs / 4): Promise<Figures> => {
+    await target.followLeader();
+    const { opsPerSecond, p50Ms } = await closedLoop(target, concurrency, { warmMs, runMs });
+    return { opsPerSecond, p50Ms };
+  };
+  try {
+    const own = await TaaTarget.start(join(directory, 'this'));
+    targets.push(own);
+    const program = join(resolve(values.checkout), 'dist', 'cmd', 'taad.js');
+    // The first release knows no later version.
+    const other = await TaaTarget.start(join(directory, 'beside'), {
+      process: { program },
+      stateMachineVersion: 5,
+    });
+    targets.push(other);
+    print({ bench: 'beside', of: 'start', ...(await inTurns(own, other, rounds, restart)) });
+    for (const target of targets) await appends(target, WARM_MS);
+    print({ bench: 'beside', of: 'appends', concurrency, ...(await inTurns(own, other, rounds, appends)) });
+  } finally {
+    for (const target of targets) await target.close();
+    orderly();
+    removeDirectory();
+  }
+}
+
+/** Medians of each figure, and of its ratio within a round. */
+async function inTurns(
+  own: TaaTarget,
+  other: TaaTarget,
+  rounds: number,
+  measure: (target: TaaTarget) => Promise<Figures>,
+) {
+  const pairs: (readonly [Figures, Figures])[] = [];
+  for (let round = 0; round < rounds; round++) pairs.push([await measure(own), await measure(other)]);
+  const medians = (pick: (one: number, theirs: number) => number): Figures =>
+    Object.fromEntries(
+      Object.keys(pairs[0]?.[0] ?? {}).map((name) => [
+        name,
+        rounded(median(pairs.map(([one, theirs]) => pick(one[name] ?? NaN, theirs[name] ?? NaN)))),
+      ]),
+    );
+  return {
+    this: medians((one) => one),
+    beside: medians((_, theirs) => theirs),
+    ratio: medians((one, theirs) => one / theirs),
+  };
+}
+
+/** Of a follower, from the start of its process until it is ready. */
+async function restart({ cluster }: TaaTarget): Promise<Figures> {
+  const { leader } = (await cluster.status()).value;
+  const name = cluster.names.find((one) => one !== leader) ?? leader;
+  await cluster.process(name).stop();
+  const begun = performance.now();
+  await cluster.startNode(name);
+  return { readyMs: performance.now() - begun, cpuMs: 1000 * cpuSeconds([cluster.process(name).pid]) };
+}
