@@ -98,6 +98,8 @@ notices:
       accountFile: smtp.account,
       sender: Example TAA <taa@example.jp>,
     }
+  # Who is told when an entry of the register is due, by the registered name of its person responsible; without a name, for all others.
+  staff: [{ name: facilities, email: facilities@example.jp }, { email: office@example.jp }]
 
 # True in laboratories only, as their genesis says.
 #lab: false

@@ -1,7 +1,7 @@
 /** The table of the criteria at a running node: for its metrics, and for a word in its journal when a row is red or an entry is due. */
 
 import { factsOf, type ClusterFacts } from '../compliance/core/cluster-facts.js';
-import { colours, dateOf, type Colour } from '../compliance/core/finding.js';
+import { colours, dateOf, type Finding } from '../compliance/core/finding.js';
 import { schemes } from '../compliance/core/schemes/index.js';
 import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../compliance/core/table.js';
 import { gatherTable, type FindRecords } from '../compliance/gather.js';
@@ -24,8 +24,7 @@ export interface DueEntry {
   readonly kind: string;
   /** A registered name; empty for nobody, or somebody whom only its texts name. */
   readonly responsible: string;
-  readonly colour: Colour;
-  readonly message: string;
+  readonly finding: Finding;
 }
 
 export interface Compliance {
@@ -53,13 +52,16 @@ export const lookAt =
 export class ComplianceWatch {
   readonly #look: Look;
   readonly #notifier: Notifier;
+  readonly #made: (compliance: Compliance) => Promise<void>;
   #timer: NodeJS.Timeout;
   #isClosed = false;
   #last: Compliance | null = null;
   /** What was told on the day of the last table: it is said again the next day. */
   #told = { day: '', messages: new Set<string>() };
 
-  constructor(look: Look, notifier: Notifier) {
+  /** @param made is given each table */
+  constructor(look: Look, notifier: Notifier, made = (_: Compliance): Promise<void> => Promise.resolve()) {
+    this.#made = made;
     this.#look = look;
     this.#notifier = notifier;
     this.#timer = setTimeout(() => void this.refresh(), FIRST_MS);
@@ -77,6 +79,7 @@ export class ComplianceWatch {
       this.#last = { table, due: dueIn(table, facts) };
       // Before, there is no register, and every second row says so.
       if (facts.version >= 6) this.#tell(this.#last);
+      if (!this.#isClosed) await this.#made(this.#last);
     } catch (error) {
       this.#last = null;
       // The history is not ready, and says so itself.
@@ -101,7 +104,13 @@ export class ComplianceWatch {
         'COMPLIANCE',
         `criteria without evidence: ${red.join(', ')}; taactl compliance status has the remedies`,
       );
-    for (const { message } of due) this.#once('ENTRY_DUE', message);
+    for (const { entry, responsible, finding } of due) {
+      const who = responsible === '' ? `whoever is responsible (taactl register show ${entry})` : responsible;
+      this.#once(
+        'ENTRY_DUE',
+        `for ${who}: entry ${entry}, ${[finding.says.en, ...finding.remedy].join('; ')}`,
+      );
+    }
   }
 
   #once(code: 'COMPLIANCE' | 'ENTRY_DUE', message: string): void {
@@ -118,9 +127,7 @@ function dueIn(table: Table, { entries }: ClusterFacts): readonly DueEntry[] {
     if (entry === undefined || due.has(entry.number)) continue;
     const { number, kind } = entry;
     const responsible = entry.responsible === ELSEWHERE ? '' : (entry.responsible ?? '');
-    const who = responsible === '' ? `whoever is responsible (taactl register show ${number})` : responsible;
-    const message = `for ${who}: entry ${number}, ${[finding.says.en, ...finding.remedy].join('; ')}`;
-    due.set(number, { entry: number, kind, responsible, colour: finding.colour, message });
+    due.set(number, { entry: number, kind, responsible, finding });
   }
   return [...due.values()];
 }
@@ -150,7 +157,7 @@ export const complianceMetrics: Pulled<{ readonly compliance: Compliance | null 
     '1 for each entry of the register that needs its person responsible: soon (amber), or now (red).',
     ({ compliance }) =>
       (compliance?.due ?? []).map(
-        ({ entry, kind, responsible, colour }) =>
+        ({ entry, kind, responsible, finding: { colour } }) =>
           [{ entry: String(entry), kind, responsible, colour }, 1] as const,
       ),
     ['entry', 'kind', 'responsible', 'colour'],

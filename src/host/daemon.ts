@@ -53,6 +53,7 @@ import { PracticeWatch } from './practice-watch.js';
 import { randomness } from './randomness.js';
 import { ServingWatch } from './serving-watch.js';
 import { SpoolFile } from './spool-file.js';
+import { StaffMail } from './staff-mail.js';
 import { hostMono, hostTimers } from './timers.js';
 
 /** Calls that are still open at a clean stop get this long. */
@@ -256,7 +257,10 @@ async function serve(
     indexedLog((start, count) => asked((done) => core.ledger.leaves(start, count, done)), history, size),
   );
   const backups = new BackupRecords(config.dataDirectory, core);
-  const compliance = new ComplianceWatch(lookAt(core, history), notifier);
+  const staff = new StaffMail(config.notices, notifier);
+  const compliance = new ComplianceWatch(lookAt(core, history), notifier, async (made) => {
+    if (core.raft.status().role === 'leader') await staff.tell(made);
+  });
   const render = (): Promise<string> => {
     const reading = world.clock.reading();
     const { host } = records;

@@ -104,7 +104,7 @@ function withoutLargest(files: readonly Attachment[]): readonly Attachment[] {
 /** `250 2.1.5`: the text behind it repeats addresses, and does not belong into the log. */
 const codesIn = (response: string): string => /^\d{3}(?:[ -]\d\.\d{1,3}\.\d{1,3})?/.exec(response)?.[0] ?? '';
 
-function transportOf({ server, tls, accountFile }: SmtpConfig) {
+export function transportOf({ server, tls, accountFile }: SmtpConfig) {
   return createTransport({
     pool: true,
     maxConnections: 2,

@@ -1,5 +1,6 @@
 /** The section `notices` of the configuration: how subscribers are told. Whom and what, the log says. */
 
+import { contactFault } from '../authority/subscriber-details.js';
 import type { HostPort } from '../wire/host-port.js';
 import type { Section } from './config-section.js';
 
@@ -20,18 +21,31 @@ export interface NoticeConfig {
   readonly issuer: string | null;
   /** Null: e-mail waits until a node with a mail server leads. */
   readonly smtp: SmtpConfig | null;
+  /** Who hears of entries of the register that are due. Without a name: of those of everybody else. */
+  readonly staff: readonly { readonly name: string | null; readonly email: string }[];
 }
 
 const SENDER = /^(?:[^<>\p{Cc}]*<)?[^\s<>@,;:"]+@[^\s<>@,;:"]+>?$/u;
 
 export function readNotices(section: Section | null): NoticeConfig {
-  if (section === null) return { contact: null, issuer: null, smtp: null };
-  section.allow(['contact', 'issuer', 'smtp']);
+  if (section === null) return { contact: null, issuer: null, smtp: null, staff: [] };
+  section.allow(['contact', 'issuer', 'smtp', 'staff']);
   return {
     contact: section.optionalText('contact'),
     issuer: section.optionalText('issuer'),
     smtp: section.has('smtp') ? readSmtp(section.section('smtp')) : null,
+    staff: section.has('staff') ? readStaff(section) : [],
   };
+}
+
+function readStaff(section: Section): NoticeConfig['staff'] {
+  if (!section.has('smtp')) throw section.error('staff', 'needs a mail server', 'add "smtp"');
+  return section.list('staff').map((person) => {
+    const email = person.allow(['name', 'email']).text('email');
+    const fault = contactFault({ way: 'email', address: email }, false);
+    if (fault !== null) throw person.error('email', fault, 'write the address alone');
+    return { name: person.optionalText('name'), email };
+  });
 }
 
 function readSmtp(smtp: Section): SmtpConfig {

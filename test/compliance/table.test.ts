@@ -105,7 +105,7 @@ test('the paper of a building is green at its site, then amber, then red, with a
     told[2] ?? '',
     /^for olga: entry 1, Fire alarm .*\(osaka\): expired on 2026-12-28; taactl register change 1 --until/,
   );
-  t.like(watch.last?.due, [{ entry, responsible: 'olga', colour: 'red' }]);
+  t.like(watch.last?.due, [{ entry, responsible: 'olga', finding: { colour: 'red' } }]);
   story.open('fire-alarm', { sites: ['osaka'] });
   await watch.refresh();
   t.deepEqual(watch.last?.due, [], 'another one has taken its place');

@@ -7,7 +7,7 @@ import { readNotices } from '../../src/host/notice-config.js';
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
 
 test('a mail server needs an address and a sender; the account stands in a file', (t) => {
-  t.deepEqual(readNotices(null), { contact: null, issuer: null, smtp: null });
+  t.deepEqual(readNotices(null), { contact: null, issuer: null, smtp: null, staff: [] });
   t.deepEqual(
     read(`
 contact: TAA service desk, +81 3 0000 0000
@@ -20,6 +20,7 @@ smtp:
     {
       contact: 'TAA service desk, +81 3 0000 0000',
       issuer: 'Example TAA',
+      staff: [],
       smtp: {
         server: { host: 'mail.taa.example', port: 587 },
         tls: 'starttls',

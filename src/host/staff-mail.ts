@@ -1,0 +1,81 @@
+/**
+ * A word by e-mail to whoever is responsible for entries of the register that are due: when one comes or turns red, and again every week.
+ * Nothing of it is on record, so another leader says it once more, under the same Message-ID.
+ */
+
+import { createHash } from 'node:crypto';
+import { DAY } from '../compliance/core/finding.js';
+import type { Notifier } from '../node/environment.js';
+import type { Compliance, DueEntry } from './compliance-watch.js';
+import { operatorMessage } from './failure.js';
+import { transportOf } from './mail-way.js';
+import type { NoticeConfig, SmtpConfig } from './notice-config.js';
+
+const WEEK = 7 * DAY;
+
+const keyOf = ({ entry, finding }: DueEntry): string => `${entry} ${finding.colour}`;
+
+export class StaffMail {
+  readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
+  readonly #notifier: Notifier;
+  /** By address: the last letter that the mail server took. */
+  readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
+  #problem = '';
+
+  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, notifier: Notifier) {
+    this.#config = config;
+    this.#notifier = notifier;
+  }
+
+  /** Never rejects: what was not sent goes with the next table. */
+  async tell({ table, due }: Compliance): Promise<void> {
+    const { smtp, staff } = this.#config;
+    if (smtp === null) return;
+    const addressOf = ({ responsible }: DueEntry): string | undefined =>
+      (staff.find(({ name }) => name === responsible) ?? staff.find(({ name }) => name === null))?.email;
+    for (const address of new Set(staff.map(({ email }) => email))) {
+      const theirs = due.filter((entry) => addressOf(entry) === address);
+      const last = this.#sent.get(address);
+      const known = last === undefined || table.time - last.time >= WEEK ? [] : last.keys;
+      if (theirs.every((entry) => known.includes(keyOf(entry)))) continue;
+      try {
+        await send(smtp, address, theirs, table);
+        this.#sent.set(address, { time: table.time, keys: theirs.map(keyOf) });
+        this.#problem = '';
+      } catch (error) {
+        const message = `${address} cannot be told of entries that are due (${operatorMessage(error)}); see notices.smtp and notices.staff. It is tried again every ten minutes`;
+        if (message !== this.#problem)
+          this.#notifier.notify({ severity: 'warning', code: 'ENTRY_DUE', message });
+        this.#problem = message;
+      }
+    }
+  }
+}
+
+async function send(
+  smtp: SmtpConfig,
+  address: string,
+  due: readonly DueEntry[],
+  { cluster, time }: Compliance['table'],
+): Promise<void> {
+  const paragraphs = due.map(({ entry, finding: { says, remedy } }) =>
+    [`台帳 ${entry}  ${says.ja}`, `Entry ${entry}  ${says.en}`, ...remedy.map((line) => `    ${line}`)].join(
+      '\n',
+    ),
+  );
+  const id = createHash('sha256').update(JSON.stringify([address, Math.floor(time / WEEK), due.map(keyOf)]));
+  const transport = transportOf(smtp);
+  try {
+    await transport.sendMail({
+      from: smtp.sender,
+      to: { name: '', address },
+      subject: `[${cluster}] 台帳に対応が必要な項目があります / Entries of the register are due`,
+      text: `${paragraphs.join('\n\n')}\n`,
+      textEncoding: 'base64',
+      messageId: `<due-${id.digest('hex').slice(0, 32)}@${cluster}>`,
+      headers: { 'Auto-Submitted': 'auto-generated' },
+    });
+  } finally {
+    transport.close();
+  }
+}
