@@ -1,7 +1,8 @@
 /** Notices as e-mail, through the mail server of the operator. What it has taken and cannot deliver, it returns to the sender's address. */
 
 import { createHash } from 'node:crypto';
-import { createTransport } from 'nodemailer';
+import { createRequire } from 'node:module';
+import type * as Nodemailer from 'nodemailer';
 import { fileKinds, readNamedText } from '../files/named-file.js';
 import { withoutFiles } from '../notices/index.js';
 import type { SmtpConfig } from './notice-config.js';
@@ -105,6 +106,8 @@ function withoutLargest(files: readonly Attachment[]): readonly Attachment[] {
 const codesIn = (response: string): string => /^\d{3}(?:[ -]\d\.\d{1,3}\.\d{1,3})?/.exec(response)?.[0] ?? '';
 
 export function transportOf({ server, tls, accountFile }: SmtpConfig) {
+  // Only now: loading it would take a tenth of the start of every node.
+  const { createTransport } = createRequire(import.meta.url)('nodemailer') as typeof Nodemailer;
   return createTransport({
     pool: true,
     maxConnections: 2,
