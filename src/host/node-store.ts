@@ -2,7 +2,13 @@
 
 import type { SuspectLog, Notifier } from '../node/environment.js';
 import { asError } from '../store/errors.js';
-import { chooseEngine, openDataDirectory, recordedEngine, type DataDirectory } from '../store/index.js';
+import {
+  chooseEngine,
+  openDataDirectory,
+  recordedEngine,
+  requireRecovered,
+  type DataDirectory,
+} from '../store/index.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
 import type { NodeConfig } from './config.js';
 
@@ -12,6 +18,7 @@ export async function openStore(
   genesisBytes: Uint8Array,
   notifier: Notifier,
 ): Promise<DataDirectory> {
+  requireRecovered(config.dataDirectory);
   const { engine, notice } = await chooseEngine({
     configured: config.storeEngine ?? undefined,
     recorded: await recordedEngine(config.dataDirectory),

@@ -16,7 +16,13 @@ import { applicable } from '../raft/configuration.js';
 import { incarnationOf } from '../raft/membership.js';
 import type { LogImage } from '../raft/storage.js';
 import type { Entry, LogIndex } from '../raft/types.js';
-import { asked, openDataDirectory, recordedEngine, type DataDirectory } from '../store/index.js';
+import {
+  asked,
+  noteRecovered,
+  openDataDirectory,
+  recordedEngine,
+  type DataDirectory,
+} from '../store/index.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { CborError } from '../base/cbor.js';
@@ -93,7 +99,7 @@ export async function recover(configFile: string, recoveryFile: string): Promise
   const file = new Uint8Array(readNamedFile(recoveryFile, fileKinds.recovery));
   const recovery = readable(recoveryFile, file);
   return atRest(configFile, async (config, genesis, store, rest) => {
-    const act = fitting(recovery, config, genesis, store, rest);
+    const act = await fitting(recovery, config, genesis, store, rest);
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
     const made = recoveryEntries(rest, file, self, genesis, new Uint8Array(randomBytes(16)));
     if (!made.ok) {
@@ -102,6 +108,7 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     }
     const { hardState, entries } = made;
     await asked<undefined>((done) => store.log.persist({ hardState, entries }, (error) => done(error)));
+    await noteRecovered(config.dataDirectory);
     return (
       `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
       'what only the lost nodes held is not among them. Start it, then order new members in (taactl node add); ' +
@@ -124,13 +131,13 @@ function readable(path: string, file: Uint8Array): Recovery {
 }
 
 /** Whether the file was made for this place and this state, with the reason a person needs. */
-function fitting(
+async function fitting(
   { order }: Recovery,
   config: NodeConfig,
   genesis: Genesis,
   store: DataDirectory,
   rest: LogAtRest,
-): RecoveryOrder {
+): Promise<RecoveryOrder> {
   const { cluster, expires, act } = orderIn(order.statement);
   if (cluster !== genesis.clusterId) {
     throw new RecoveryError(
@@ -147,6 +154,8 @@ function fitting(
   }
   const steps = rest.authority.membershipSteps(rest.size);
   if (steps.some((step) => equalBytes(step.order.statement, order.statement))) {
+    // That run may have been killed at its very end.
+    await noteRecovered(config.dataDirectory);
     throw new RecoveryError('RECOVERY_DONE', 'this recovery was carried out here before; start the node');
   }
   if (act.lastIndex !== rest.lastIndex || act.lastTerm !== rest.lastTerm) {

@@ -1,7 +1,7 @@
 /**
  * `taad restore`: a new data directory from a backup, of which nothing is believed that the configured genesis does not prove. It is never
  * the node that was: that one may have voted and signed since. So it either joins under a new name, or, when all is lost, is the survivor
- * of a recovery (./recover.ts), before which nobody counts it.
+ * of a recovery (./recover.ts), before which it does not start.
  */
 
 import { join, resolve } from 'node:path';
@@ -16,7 +16,15 @@ import type { LogBatch } from '../raft/storage.js';
 import { backupDamaged, packOf } from '../store/backup-files.js';
 import { fileNameOf } from '../store/backup-head.js';
 import { layoutOf } from '../store/directory-files.js';
-import { asked, Backup, chooseEngine, createRestored, type DataDirectory } from '../store/index.js';
+import {
+  asked,
+  Backup,
+  chooseEngine,
+  createRestored,
+  type DataDirectory,
+  type RestoredOptions,
+} from '../store/index.js';
+import type { Genesis } from '../verify/genesis.js';
 import { memberOf } from '../verify/membership.js';
 import { BackupError, provenState } from './backup-source.js';
 import { upTo, type Telling } from './backup.js';
@@ -36,27 +44,14 @@ export async function restore(options: RestoreOptions, tell: Telling): Promise<v
   const config = readConfig(options.configFile);
   const { genesisBytes, genesis: verified } = readGenesis(config);
   const { genesis } = verified;
-  const backup = await Backup.open(resolve(options.from));
-  if (!equalBytes(backup.genesis, genesisBytes)) {
-    throw new BackupError(
-      'RESTORE_OTHER_CLUSTER',
-      `${backup.path} holds another genesis than ${config.genesis}; name a backup of ${genesis.clusterId}`,
-    );
-  }
-  const state = provenState(backup, genesis);
+  const { backup, state } = await provenBackup(resolve(options.from), genesisBytes, genesis);
   const isRecovery = needsRecovery(config, state);
   const witnessed = await readWitnessed(options.checkpoints);
   const compared = await reading(backup, compareWitnessed(witnessed, state, isRecovery));
   const { engine } = await chooseEngine({ configured: config.storeEngine ?? undefined });
   const { dataDirectory: path, node: nodeId } = config;
-  await createRestored(
-    { path, clusterId: genesis.clusterId, nodeId, engine, genesisBytes },
-    async (directory) => {
-      await reading(backup, copyBackup(backup, state, directory, tell));
-      // A node whose log is not empty would take a missing one for lost, and wait for an operator.
-      await beginMemory(join(layoutOf(path).clock, 'memory'));
-    },
-  );
+  const place = { path, clusterId: genesis.clusterId, nodeId, engine, awaitsRecovery: isRecovery };
+  await restoreInto(place, backup, state, tell.progress);
   const { size, root } = state.ledger.head();
   tell.say(`${path} holds ${size} records ${upTo(state)} and ${backup.head.documents.length} documents`);
   tell.say(`from the genesis to the published root ${hexOf(root)} nothing is missing or changed`);
@@ -64,6 +59,36 @@ export async function restore(options: RestoreOptions, tell: Telling): Promise<v
   const lacking = state.authority.register().documents.size - backup.head.documents.length;
   if (lacking > 0) tell.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
   for (const line of isRecovery ? recoveryAhead(config, state) : joiningAhead(config)) tell.say(line);
+}
+
+/** @throws StoreError, BackupError */
+export async function provenBackup(
+  path: string,
+  genesisBytes: Uint8Array,
+  genesis: Genesis,
+): Promise<{ readonly backup: Backup; readonly state: PublishedState }> {
+  const backup = await Backup.open(path);
+  if (!equalBytes(backup.genesis, genesisBytes)) {
+    throw new BackupError(
+      'RESTORE_OTHER_CLUSTER',
+      `${path} holds another genesis than that of ${genesis.clusterId}; name a backup of this cluster`,
+    );
+  }
+  return { backup, state: provenState(backup, genesis) };
+}
+
+/** @throws StoreError; then there is no data directory */
+export function restoreInto(
+  place: Omit<RestoredOptions, 'genesisBytes'>,
+  backup: Backup,
+  state: PublishedState,
+  progress: Telling['progress'],
+): Promise<void> {
+  return createRestored({ ...place, genesisBytes: backup.genesis }, async (directory) => {
+    await reading(backup, copyBackup(backup, state, directory, progress));
+    // A node whose log is not empty would take a missing memory of its clock for lost, and wait for an operator.
+    await beginMemory(join(layoutOf(place.path).clock, 'memory'));
+  });
 }
 
 function needsRecovery({ node, join: joins }: NodeConfig, { authority }: PublishedState): boolean {
@@ -96,7 +121,7 @@ async function copyBackup(
   backup: Backup,
   state: PublishedState,
   directory: DataDirectory,
-  tell: Telling,
+  progress: Telling['progress'],
 ): Promise<void> {
   const { ledger, image } = state;
   const { kept, bodies, documents } = backup.head;
@@ -115,7 +140,7 @@ async function copyBackup(
         hashes: await asked<Uint8Array>((done) => ledger.tile(tile.level, tile.index, done)),
       });
     await write({ bundles: [{ index, leaves }], tiles });
-    tell.progress((index + 1) * TILE_WIDTH, image.size);
+    progress((index + 1) * TILE_WIDTH, image.size);
   }
   for (let pack = 0; pack <= packOf(image.size); pack++) {
     const notes = await backup.checkpoints(pack);
@@ -152,7 +177,7 @@ const joiningAhead = ({ node }: NodeConfig): readonly string[] => [
 function recoveryAhead({ node }: NodeConfig, state: PublishedState): readonly string[] {
   const { quorum, distinctSites } = state.authority.membership().current;
   return [
-    `${node} is the name of a member, and nobody counts this directory as that member. If another node still has its data, do not go on: ` +
+    `${node} is the name of a member, so this directory starts only after a recovery. If another node still has its data, do not go on: ` +
       'empty this directory, and restore as a new member',
     `If every site has lost its data, go on with taad recover, which needs the log keys of ${quorum} members at ${distinctSites} sites. ` +
       `Every checkpoint of more than ${state.image.size} records is lost then, with the orders and certificates that it covers`,

@@ -37,6 +37,7 @@ export type StoreErrorCode =
   | 'DIRECTORY_OF_ANOTHER_CLUSTER'
   | 'DIRECTORY_OF_ANOTHER_NODE'
   | 'DIRECTORY_LOCKED'
+  | 'DIRECTORY_AWAITS_RECOVERY'
   /** Not taken: it did not arrive as it was sent. */
   | 'DOCUMENT_DAMAGED'
   | 'DOCUMENTS_NO_ROOM'

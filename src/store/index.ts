@@ -18,4 +18,9 @@ export { historyIn, StretchFiles } from './stretch-files.js';
 export { Backup, isBackup, type LedgerToRead } from './backup-reader.js';
 export { BackupWriter } from './backup-writer.js';
 export { backupWorkIn, RunningNode } from './running-node.js';
-export { createRestored } from './restored-directory.js';
+export {
+  createRestored,
+  noteRecovered,
+  requireRecovered,
+  type RestoredOptions,
+} from './restored-directory.js';

@@ -3,7 +3,8 @@
  * Until then no node starts there, and another attempt begins anew. It is another incarnation than any before it, and has promised nothing.
  */
 
-import { rename, rm, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
 import { namesIn } from './backup-files.js';
@@ -19,10 +20,16 @@ import { isDiskFull, StoreError } from './errors.js';
 
 const STAGE = 'restoring';
 const PARTS = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];
+/** An empty file: the directory bears the name of a member that it is not. Nobody would count it; the file lets its start say why. */
+const AWAITS = 'awaits-recovery';
+
+export interface RestoredOptions extends OpenDirectoryOptions {
+  readonly awaitsRecovery: boolean;
+}
 
 /** @param fill makes durable what it writes @throws StoreError; then the place is as empty as it was */
 export async function createRestored(
-  options: OpenDirectoryOptions,
+  options: RestoredOptions,
   fill: (directory: DataDirectory) => Promise<void>,
 ): Promise<void> {
   const { path } = options;
@@ -37,6 +44,7 @@ export async function createRestored(
         await clear(path);
         throw error;
       });
+      if (options.awaitsRecovery) await writeFile(join(path, AWAITS), '', { mode: 0o600 });
       await moveUp(path);
     });
   } catch (error) {
@@ -53,7 +61,7 @@ export async function createRestored(
 
 async function requireEmpty(path: string): Promise<void> {
   const found = await namesIn(path);
-  const ofAttempt = found.includes(STAGE) ? [STAGE, ...PARTS] : [];
+  const ofAttempt = found.includes(STAGE) ? [STAGE, AWAITS, ...PARTS] : [];
   const foreign = found.filter((name) => !MAY_BE_THERE.has(name) && !ofAttempt.includes(name));
   if (foreign.length > 0) {
     throw new StoreError(
@@ -69,7 +77,7 @@ async function requireEmpty(path: string): Promise<void> {
 
 /** The stage last: it says whose the rest is. */
 async function clear(path: string): Promise<void> {
-  for (const name of [...PARTS, STAGE]) await rm(join(path, name), { recursive: true, force: true });
+  for (const name of [...PARTS, AWAITS, STAGE]) await rm(join(path, name), { recursive: true, force: true });
 }
 
 async function build(
@@ -95,4 +103,20 @@ async function moveUp(path: string): Promise<void> {
   await move('VERSION');
   await syncDirectory(path);
   await rm(join(path, STAGE), { recursive: true, force: true });
+}
+
+/** @throws StoreError DIRECTORY_AWAITS_RECOVERY */
+export function requireRecovered(path: string): void {
+  if (!existsSync(join(path, AWAITS))) return;
+  throw new StoreError(
+    'DIRECTORY_AWAITS_RECOVERY',
+    `${path} was restored from a backup under the name of a member, which may have voted and signed since`,
+    'If every site has lost its data, carry out taad recover; otherwise empty it, and restore it as a new member (taactl node replace)',
+  );
+}
+
+/** To be called once the recovery is durable. */
+export async function noteRecovered(path: string): Promise<void> {
+  await rm(join(path, AWAITS), { force: true });
+  await syncDirectory(path);
 }

@@ -29,7 +29,7 @@ import { recoveryOutline } from '../../src/host/recover.js';
 import type { CommandResult } from '../../src/node/proposals.js';
 import { openKeyDirectory, readPassphrase } from '../../src/pki/key-store.js';
 import { decodeHead, encodeHead, type BackupHead } from '../../src/store/backup-head.js';
-import { asked, engineLoads } from '../../src/store/index.js';
+import { asked, engineLoads, requireRecovered } from '../../src/store/index.js';
 import { logIndex } from '../../src/raft/types.js';
 import { taiNs } from '../../src/time/types.js';
 import { until } from '../cluster/until.js';
@@ -308,6 +308,7 @@ test.serial('a restore says what comes next, names what is newer, and overwrites
   await refused('BACKUP_OTHER_HISTORY', stage.checkpoint(undefined, { size: 9, root: new Uint8Array(32) }));
 
   const { said } = await stage.restore(file, [newer, older, stage.at('later')]);
+  t.throws(() => requireRecovered(stage.at('data-survivor')), { code: 'DIRECTORY_AWAITS_RECOVERY' });
   t.regex(said, /contained: .*older/);
   for (const name of ['newer', 'later'])
     t.regex(said, new RegExp(`LOST: records ${size} to ${size + 9}\\. \\S*${name} is a checkpoint`));
