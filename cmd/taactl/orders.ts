@@ -72,7 +72,7 @@ async function onDevice(connected: Connected, order: Order): Promise<Order> {
 }
 
 /** A cluster with an older state machine could not read the order; this says why. */
-async function requireVersion(connection: Connection, order: Order): Promise<void> {
+export async function requireVersion(connection: Connection, order: Order): Promise<void> {
   const { versionFor } = await import('../../src/authority/orders/index.js');
   const needed = versionFor(order);
   const { value } = await connection.call('GetStatus', {});

@@ -16,7 +16,7 @@ import { encodePem, pemContents } from '../pki/pem.js';
 import { spkiOf } from '../pki/signer.js';
 import { namesIn } from '../store/backup-files.js';
 import type { BackupWriter } from '../store/index.js';
-import { memberOf, type Membership } from '../verify/membership.js';
+import type { Member, Membership } from '../verify/membership.js';
 import type { NodeConfig } from './config.js';
 import { openKeys } from './credentials.js';
 
@@ -74,14 +74,21 @@ export async function nodesWithKeys(path: string): Promise<readonly string[]> {
   return nodes;
 }
 
+const votersAmong = (membership: Membership, nodes: readonly string[]): readonly Member[] =>
+  membership.members.filter(({ id, kind }) => kind !== 'standby' && nodes.includes(id));
+
+/** Whether the log keys of these nodes are enough. */
+export function allowsRecovery(membership: Membership, nodes: readonly string[]): boolean {
+  const voters = votersAmong(membership, nodes);
+  const sites = new Set(voters.map(({ site }) => site));
+  return voters.length >= membership.quorum && sites.size >= membership.distinctSites;
+}
+
 /** The warning for as long as the copies of log keys would not allow a recovery; null once they do. */
 export function tooFewCopies(membership: Membership, copied: readonly string[]): string | null {
+  if (allowsRecovery(membership, copied)) return null;
   const { quorum, distinctSites } = membership;
-  const voters = [...new Set(copied)].flatMap((node) => {
-    const member = memberOf(membership, node);
-    return member === undefined || member.kind === 'standby' ? [] : [member];
-  });
-  if (voters.length >= quorum && new Set(voters.map(({ site }) => site)).size >= distinctSites) return null;
+  const voters = votersAmong(membership, copied);
   const known = voters.length === 0 ? 'none' : `only that of ${voters.map(({ id }) => id).join(', ')}`;
   return (
     `if every site is lost, this backup can only be restored with the log keys of ${quorum} members at ${distinctSites} sites; ` +

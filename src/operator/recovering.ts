@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { readYaml, YamlError } from '../files/yaml-text.js';
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
-import { softwareSigner, type Signer } from '../pki/signer.js';
+import { softwareSigner, type Signer, type SynchronousSigner } from '../pki/signer.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
@@ -28,7 +28,7 @@ import type { Person } from './ordering.js';
 const VALID_FOR = 7n * 86_400n * NS_PER_S;
 
 /** The log key in a copy of a member's directory of keys. @throws KeyFileError, KeyProtectionError */
-export const logKeyIn = (directory: string, passphraseFile: string | null): Signer =>
+export const logKeyIn = (directory: string, passphraseFile: string | null): SynchronousSigner =>
   softwareSigner(
     readKeyFile(join(directory, 'log.key'), passphraseFile === null ? null : readPassphrase(passphraseFile)),
   );
