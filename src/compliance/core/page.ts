@@ -23,7 +23,7 @@ const words = {
     laboratory:
       'This is a laboratory. It shows the software, and proves nothing of UTC(NICT) or of any business.',
     green: 'shown by evidence',
-    amber: 'due soon, or not shown in full',
+    amber: 'due soon, or partly shown',
     red: 'missing or overdue',
     caution:
       'The table says what records and registered documents there are. What a document says, and whether a criterion is met, is for the examiner to judge.',

@@ -182,7 +182,7 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const records = facts.devices.slice(0, FEW).map(({ id }) => last.get(id));
   return [
     green(
-      `each of ${length} devices acknowledged a stop within a year`,
+      `every device (${length}) acknowledged a stop within a year`,
       `全 ${length} 台が 1 年以内に停止命令に確認応答しました`,
       { records },
     ),

@@ -96,7 +96,7 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
   return [
     without.length === 0
       ? green(
-          `each of ${all.length} subscribers has somebody who can fetch this`,
+          `every subscriber (${all.length}) has somebody who can fetch this`,
           `全 ${all.length} 加入者に、これを取得できる担当者がいます`,
           {
             records: named.slice(0, FEW).map(({ name }) => past.newest({ type: 'person', person: name })),
@@ -152,7 +152,7 @@ export const subscribersTold = sinceVersion6((scene) => {
     ? found
     : [
         green(
-          `each of ${all.length} subscribers has a contact, and no notice is late`,
+          `every subscriber (${all.length}) has a contact, and no notice is late`,
           `全 ${all.length} 加入者に連絡先があり、遅れている通知はありません`,
           { records },
         ),
