@@ -6,6 +6,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { STRETCH } from '../src/history/stretch.js';
 import { historyIn } from '../src/store/index.js';
 import { closedLoop } from './closed-loop.js';
 import { BenchError } from './errors.js';
@@ -35,20 +36,20 @@ export async function indexes(args: readonly string[]): Promise<void> {
   try {
     for (const history of [true, false])
       sides.push({ history, taa: await start(directory, history), rounds: [] });
-    // Code is slower until V8 has compiled it.
-    for (const { taa } of sides) await measure(taa, concurrency, runMs);
+    for (const { history, taa } of sides) {
+      // Code is slower until V8 has compiled it; and the first file shows who keeps a history.
+      for (let records = 0; records < 1.1 * STRETCH;)
+        records += ((await measure(taa, concurrency, runMs)).opsPerSecond * runMs) / 1000;
+      if (existsSync(historyIn(taa.cluster.dataDirectory(taa.leader))) !== history)
+        throw new BenchError(
+          `the cluster ${history ? 'with' : 'without'} a history is none; see its taad.log`,
+        );
+    }
     for (let round = 0; round < rounds; round++)
       for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
         side.rounds.push(await measure(side.taa, concurrency, runMs));
         print({ bench: 'indexes', history: side.history, ...side.rounds.at(-1) });
       }
-    for (const { history, taa } of sides)
-      if (existsSync(historyIn(taa.cluster.dataDirectory(taa.leader))) !== history)
-        throw new BenchError(
-          history
-            ? 'too few records for a file of the history; give more --seconds'
-            : 'both clusters keep a history',
-        );
     print({ bench: 'indexes', ...costOf(sides[0]?.rounds ?? [], sides[1]?.rounds ?? []) });
   } finally {
     await Promise.all(sides.map(({ taa }) => taa.close()));

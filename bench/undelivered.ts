@@ -51,11 +51,14 @@ async function send(cluster: LabCluster, name: string, count: number): Promise<v
   const from = taiFromDate(Date.now());
   const order = { command: 'sendNotice', about: 'disclosure', subscriber, from } as const;
   try {
-    for (let sent = 0; sent < count; sent++)
+    for (let sent = 1; sent <= count; sent++) {
       await Promise.all([
         signAndSubmit(connection, person, { ...order, site: null, until: null, details: null }),
         sleep(SHORTEST_MS),
       ]);
+      if (name === 'sender-1' && sent % 100 === 0)
+        console.error(`${Math.round((100 * sent) / count)} % of the notices wait`);
+    }
   } finally {
     connection.close();
   }
