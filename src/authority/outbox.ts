@@ -31,6 +31,8 @@ export interface Notice {
 export interface Outbox {
   /** In the order of their leaves. */
   readonly notices: Notice[];
+  /** The same by whom they name, or null for everybody: thousands that wait for one must not be searched for each of the others. */
+  readonly byAddressee: Map<string | null, Notice[]>;
   /** Subscribers whom the notices name. */
   addressed: number;
   /** Those who have contacts, or have acknowledged a notice. */
@@ -43,6 +45,7 @@ export interface Outbox {
 
 export const emptyOutbox = (): Outbox => ({
   notices: [],
+  byAddressee: new Map(),
   addressed: 0,
   subscribers: new Map(),
   texts: new Map(),
@@ -91,6 +94,11 @@ const addressees = ({ subscribers }: Notice): number => subscribers?.length ?? 1
 /** @returns the oldest ones, if they had to make room */
 export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
   outbox.notices.push(notice);
+  for (const addressee of notice.subscribers ?? [null]) {
+    const own = outbox.byAddressee.get(addressee);
+    if (own === undefined) outbox.byAddressee.set(addressee, [notice]);
+    else own.push(notice);
+  }
   outbox.addressed += addressees(notice);
   return dropWhile(outbox, () => outbox.notices.length > MAX_NOTICES || outbox.addressed > MAX_ADDRESSED);
 }
@@ -103,6 +111,11 @@ function dropWhile(outbox: Outbox, isOver: (oldest: Notice) => boolean): readonl
   const dropped: Notice[] = [];
   for (let [oldest] = outbox.notices; oldest !== undefined && isOver(oldest); [oldest] = outbox.notices) {
     outbox.notices.shift();
+    for (const addressee of oldest.subscribers ?? [null]) {
+      const own = outbox.byAddressee.get(addressee);
+      own?.shift();
+      if (own?.length === 0) outbox.byAddressee.delete(addressee);
+    }
     outbox.addressed -= addressees(oldest);
     dropped.push(oldest);
   }
@@ -111,17 +124,19 @@ function dropWhile(outbox: Outbox, isOver: (oldest: Notice) => boolean): readonl
 
 /** The oldest notices to this subscriber, from a leaf on. */
 export function noticesTo(
-  { notices }: Outbox,
+  { byAddressee }: Outbox,
   subscriber: string,
   from: LeafIndex,
   most: number,
 ): readonly Notice[] {
-  const found: Notice[] = [];
-  for (let i = firstFrom(notices, from); i < notices.length && found.length < most; i++) {
-    const notice = notices[i] as Notice;
-    if (notice.subscribers === null || notice.subscribers.includes(subscriber)) found.push(notice);
-  }
-  return found;
+  return [subscriber, null]
+    .flatMap((addressee) => {
+      const notices = byAddressee.get(addressee) ?? [];
+      const first = firstFrom(notices, from);
+      return notices.slice(first, first + most);
+    })
+    .sort((a, b) => a.leaf - b.leaf)
+    .slice(0, most);
 }
 
 /** @param subscriber null: to anybody */

@@ -7,6 +7,7 @@ import {
   MAX_NOTICES,
   emptyOutbox,
   lapseNotices,
+  noticesTo,
   owe,
   tell,
 } from '../../src/authority/outbox.js';
@@ -70,4 +71,22 @@ test('notices end after thirty days, and the oldest ones when there are too many
   const many = Array.from({ length: MAX_ADDRESSED }, (_, i) => `s-${i}`);
   owe(outbox, { leaf: MAX_NOTICES + 9, subscribers: many, until: until(MAX_NOTICES + 9) });
   t.deepEqual([outbox.notices.map(({ leaf }) => leaf), outbox.addressed], [[MAX_NOTICES + 9], MAX_ADDRESSED]);
+});
+
+test('a subscriber is owed its own notices and those to everybody, in their order, until they end', (t) => {
+  const outbox = emptyOutbox();
+  for (const [leaf, subscribers] of [['a'], null, ['a', 'b'], ['b'], null, ['a']].entries())
+    owe(outbox, { leaf, subscribers, until: taiNs(BigInt(leaf)) });
+  const owed = (name: string, from = 0, most = 9) =>
+    noticesTo(outbox, name, from, most).map(({ leaf }) => leaf);
+  t.deepEqual(
+    [owed('a'), owed('b', 2, 2), owed('c')],
+    [
+      [0, 1, 2, 4, 5],
+      [2, 3],
+      [1, 4],
+    ],
+  );
+  lapseNotices(outbox, taiNs(3n));
+  t.deepEqual([owed('a'), owed('b'), [...outbox.byAddressee.keys()]], [[4, 5], [4], ['a', null]]);
 });
