@@ -15,6 +15,7 @@ import { complianceCommands } from './compliance.js';
 import { noticeCommands } from './notice.js';
 import { keyCommands } from './key.js';
 import { documentCommands } from './document.js';
+import { drillCommands } from './drill.js';
 import { nodeCommands } from './node.js';
 import { personCommands } from './person.js';
 import { policyCommands } from './policy.js';
@@ -107,6 +108,7 @@ export function commandTree(version: string, session: Session): Argv {
     practiceCommands,
     complianceCommands,
     recoveryCommands,
+    drillCommands,
     reportCommands,
     auditCommands,
     certCommands,

@@ -1,6 +1,6 @@
 /**
- * Backups of real nodes while a TSA is audited. A site burns, and its successor begins with a backup; then every site is lost, and the
- * authority goes on from a backup and the keys in it.
+ * Backups of real nodes while a TSA is audited, and the three drills. A site burns, and its successor begins with a backup; then every
+ * site is lost, and the authority goes on from a backup and the keys in it.
  */
 
 import { execFile } from 'node:child_process';
@@ -9,11 +9,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
+import { runTaactl } from '../../cmd/taactl/program.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import type { VerifiedCertificate } from '../../src/sdk/index.js';
 import { directoryFor } from '../directory-for.js';
-import { commandLine } from './command-line.js';
+import { commandLine, connection } from './command-line.js';
 import { newNode } from './new-node.js';
 import { until } from './until.js';
 
@@ -57,6 +58,40 @@ test('a backup gives a new member its beginning, and brings the authority back w
   await until('a quorum of keys on record', async () => !(await backUp('osaka')).includes('log keys'));
   t.regex(await admin('audit', 'tail', '--type', 'backupMade'), /backupMade/);
   t.regex(await admin('audit', 'verify', '--data-dir', at('backup-osaka')), /intact[^]*from the snapshot/);
+
+  const safes = ['tokyo', 'osaka'].map((node) => at(`backup-${node}/keys`, node));
+  const drill = ['drill', 'restore', '--from', at('backup-osaka'), ...withKeys];
+  const failed = await run(...drill, '--keys', ...safes.slice(1));
+  t.regex(failed.err, /FAILED: .*2 voters at 2 sites, not only of osaka\n.*add --entry 2\n/);
+  await admin(...drill, '--keys', ...safes, '--entry', '2');
+  await admin('drill', 'stop', 'tsa');
+  let asked = '';
+  const watching = runTaactl(
+    {
+      arguments: ['drill', 'site-loss', 'fukuoka', ...connection(cluster.files.administrator, ports)],
+      version: '',
+    },
+    {
+      stdout: { write: () => true },
+      stderr: { write: (text) => (asked += text) },
+      environment: {},
+      interrupted: () => new AbortController().signal,
+    },
+  );
+  await until('the request to cut', () => /Cut fukuoka off|taactl:/.test(asked));
+  await cluster.process('fukuoka').kill();
+  await until('the request to bring it back', () => /Bring fukuoka back|taactl:/.test(asked));
+  await cluster.startNode('fukuoka');
+  t.is(await watching, 0, asked);
+  const { entries } = JSON.parse(await admin('register', 'list', '--all', '-o', 'json')) as {
+    entries: readonly { kind: string; stage: string; standing: string; documents: readonly unknown[] }[];
+  };
+  t.deepEqual(
+    entries
+      .filter(({ kind }) => kind.startsWith('drill'))
+      .map(({ kind, stage, standing, documents }) => `${kind} ${stage} ${standing} ${documents.length}`),
+    ['drill-restore held closed 2', 'drill-stop held closed 1', 'drill-site-loss held closed 1'],
+  );
 
   await cluster.process('fukuoka').kill();
   ports.delete('fukuoka');
@@ -106,6 +141,7 @@ test('a backup gives a new member its beginning, and brings the authority back w
   );
   t.regex(restored, /contained: [^]*LOST: records \d+ to \d+\. \S+\.receipt/);
 
+  await t.throwsAsync(cluster.startNode('tokyo'), { message: /DIRECTORY_AWAITS_RECOVERY/ });
   writeFileSync(at('outline.yaml'), await taad('recover', ...config('tokyo')));
   await admin('recovery', 'order', at('outline.yaml'), '--reason', 'flood', '--out', at('recovery.taa'));
   for (const node of ['tokyo', 'osaka']) {
