@@ -41,7 +41,8 @@ export class ServiceInLog {
     if (type === 'interruption') return { fault: this.#change(record) };
     if (!following.has(type)) return null;
     if (record.has('service')) return { fault: this.#judge(type, record) };
-    this.#stopped.delete(record.get('device'));
+    // A stop that is only dated back leaves the device as it stands.
+    if (!record.has('extends')) this.#stopped.delete(record.get('device'));
     return null;
   }
 

@@ -5,13 +5,10 @@
 
 import type { LeafIndex } from '../audit/types.js';
 import { equalBytes } from '../base/bytes.js';
-import type { Entry } from '../register/entry.js';
+import { EVERYBODY, type Entry } from '../register/entry.js';
 import { taiNs } from '../time/types.js';
 import { tell } from './outbox.js';
 import type { Turn } from './turn.js';
-
-/** In the place of ids: every subscriber. */
-export const EVERYBODY = 'all';
 
 /** Null: nobody. */
 const concerned = ({ kind, subscribers }: Entry): readonly string[] | 'all' | null => {

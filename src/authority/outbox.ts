@@ -17,8 +17,8 @@ const OWED_FOR = 30n * 86_400n * NS_PER_S;
 /** Notices that are owed at once, and subscribers whom they name. The oldest end first; all of them stay in the log. */
 export const MAX_NOTICES = 16_384;
 export const MAX_ADDRESSED = 65_536;
-/** Subscribers whom one record names; a leaf holds no more. */
-const MAX_NAMED = 512;
+/** Subscribers whom one record names; a leaf holds no more of the longest ids, which have 192 bytes. */
+const MAX_NAMED = 256;
 
 export interface Notice {
   /** Of its record. */

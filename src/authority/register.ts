@@ -5,7 +5,7 @@
 
 import type { LeafIndex } from '../audit/types.js';
 import { hexOf } from '../base/bytes.js';
-import { ELSEWHERE, type Entry, type EntryFields } from '../register/entry.js';
+import { ELSEWHERE, EVERYBODY, MAX_SUBSCRIBERS, type Entry, type EntryFields } from '../register/entry.js';
 import type { IncidentCause } from '../register/incidents.js';
 import { entryKinds, firstStage, type EntryKind } from '../register/kinds.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
@@ -193,7 +193,8 @@ export function openIncident(turn: Turn, incident: Incident): number | null {
   if (version < 6) return null;
   forget(register, turn.time);
   if (register.entries.size >= MAX_ENTRIES) return null;
-  const { cause, leaf: because, sites = [], subscribers = [] } = incident;
+  const { cause, leaf: because, sites = [], subscribers: named = [] } = incident;
+  const subscribers = named.length > MAX_SUBSCRIBERS ? [EVERYBODY] : named;
   const leaf = turn.record('incident', { entry: register.last + 1, cause, because, sites, subscribers });
   return addEntry(turn, { kind: 'incident', fields: { sites, subscribers } }, leaf).number;
 }

@@ -9,7 +9,7 @@ import { beginningOf, formatMonth, monthAt, type Month } from '../time/month.js'
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { currentMembership, knownMember } from './members.js';
 import { tell } from './outbox.js';
-import { nameDocument } from './register.js';
+import { MAX_DOCUMENTS, nameDocument } from './register.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import type { State } from './state.js';
 import type { Testimony } from './testimony.js';
@@ -19,6 +19,9 @@ type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
 
 /** So many months back reports are still made and corrected. Older ones stay on record as they are. */
 export const MONTHS_OPEN = 24;
+
+/** Reports leave so many places for documents to people: unlike those, a report without its file can be derived again. */
+const FOR_PEOPLE = 16_384;
 
 /** The newest report of one subscriber on one month. */
 export interface ReportOnRecord {
@@ -100,7 +103,8 @@ export function applyReport(turn: Turn, command: Of<'report'>): CommandOutcome {
     disputed: null,
   };
   state.reports.made.set(reportKey(command), report);
-  nameDocument(turn, { hash: document, leaf });
+  if (state.register.documents.size < MAX_DOCUMENTS - FOR_PEOPLE)
+    nameDocument(turn, { hash: document, leaf });
   forgetOld(state.reports, time);
   if (confirmed !== null) tellOf(turn, report, leaf);
   return accept(leaf);
@@ -112,7 +116,7 @@ const mayFollow = (before: ReportOnRecord, { node }: Turn, says: Uint8Array): bo
     ? !equalBytes(before.says, says)
     : before.disputed !== null && before.node !== node;
 
-function isSubscriber({ devices }: State, subscriber: string): boolean {
+export function isSubscriber({ devices }: State, subscriber: string): boolean {
   for (const { device } of devices.values()) if (device.subscriber === subscriber) return true;
   return false;
 }

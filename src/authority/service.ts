@@ -67,7 +67,9 @@ export const narrowed = ({ of, name }: ServiceScope): { readonly site?: string; 
 export function faultOfScope(state: State, { of, name }: ServiceScope): CommandRefusal | null {
   const unknown = (detail: string): CommandRefusal => refuse('SCOPE_NOT_ALLOWED', detail);
   const same = state.interruptions.filter(({ scope }) => scope.of === of && scope.name === name);
-  if (same.length >= MAX_OF_SCOPE) return refuse('TOO_MANY_INTERRUPTIONS');
+  // Those of devices that were deregistered stay until they are ended.
+  const isFull = state.interruptions.length >= MAX_INTERRUPTIONS;
+  if (isFull || same.length >= MAX_OF_SCOPE) return refuse('TOO_MANY_INTERRUPTIONS');
   switch (of) {
     case 'all':
       return name === '' ? null : unknown('everything has no name');

@@ -57,6 +57,8 @@ export const devicePassed = (turn: Turn, { device }: Audit, leaf: LeafIndex): vo
 // ---- clocks --------------------------------------------------------------------------------------------------------
 
 export function clockBecame(turn: Turn, state: ClockState, leaf: LeafIndex): void {
+  // A node that is still joining measures nobody.
+  if (memberInForce(turn.state, turn.node) === undefined) return;
   const key = keyOf('clock', turn.node);
   const known = turn.state.outbox.troubles.get(key);
   if (clockReason(state) === null) becameWell(turn, key, leaf);

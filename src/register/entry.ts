@@ -17,6 +17,9 @@ export type Readers = (typeof readers)[number];
 /** No name of a registered person is like this. */
 export const ELSEWHERE = '-';
 
+/** In the place of ids: every subscriber. */
+export const EVERYBODY = 'all';
+
 /** What people say of an entry, and can change. */
 export interface EntryFields {
   /** The entry to which it belongs, as a finding does to an audit. */

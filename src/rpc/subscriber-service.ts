@@ -3,7 +3,7 @@
  * operators does not reach subscribers by itself.
  */
 
-import { EVERYBODY } from '../authority/entry-notices.js';
+import { EVERYBODY } from '../register/entry.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { recordOf } from '../verify/audit-records.js';
 import { bytesOf, countOf, textOf } from '../wire/fields.js';

@@ -58,7 +58,7 @@ test('nobody to tell makes no record, and many fit into several', (t) => {
     return turn.leaves.length - before;
   };
   const names = Array.from({ length: 4096 }, (_, i) => `${String(i).padStart(4, '0')}${'x'.repeat(60)}`);
-  t.deepEqual([told([]), told(names)], [0, 8]);
+  t.deepEqual([told([]), told(names)], [0, 16]);
 });
 
 test('notices end after thirty days, and the oldest ones when there are too many', (t) => {

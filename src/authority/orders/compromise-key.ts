@@ -3,6 +3,7 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { ed25519Spki } from '../../verify/checkpoint-policy.js';
 import { orderFormat, orNull, reason, spki, type Field } from '../../verify/order-fields.js';
 import { canPublish, majorityOf, votersOf, type Member, type Membership } from '../../verify/membership.js';
+import { personWith } from '../../verify/people.js';
 import { viewOf } from '../members.js';
 import { tell } from '../outbox.js';
 import { accept, refuse } from '../refusals.js';
@@ -51,7 +52,11 @@ export const compromiseKey = orderKind(
           `it is the log key of ${logger.id}, by which the others know it: replace that node (taactl node replace)`,
         );
       const holder = current.members.find((member) => hasKey(member, spki));
-      if (state.spentKeys.size >= MAX_SPENT_KEYS && known === undefined && holder === undefined)
+      const subscribers = ownersOf(state, spki);
+      // Otherwise a thief could report invented keys until the stolen one cannot be reported any more.
+      const isKnown =
+        (known ?? holder ?? personWith(state.people.known, spki) ?? subscribers[0]) !== undefined;
+      if (state.spentKeys.size >= MAX_SPENT_KEYS && !isKnown)
         return refuse('TOO_MANY_CREDENTIALS', `${MAX_SPENT_KEYS} keys were reported, which is the most`);
       if (holder !== undefined && !canDoWithout(state, current, spki))
         return refuse(
@@ -66,7 +71,7 @@ export const compromiseKey = orderKind(
       });
       turn.events.push({ kind: 'membershipChanged' });
       const sites = holder === undefined ? [] : [holder.site];
-      openIncident(turn, { cause: 'keyCompromised', leaf, sites, subscribers: ownersOf(state, spki) });
+      openIncident(turn, { cause: 'keyCompromised', leaf, sites, subscribers });
       if (signs)
         tell(turn, {
           kind: 'keyCompromised',

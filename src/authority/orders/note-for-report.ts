@@ -1,7 +1,7 @@
 import { orderFormat, text, type Field } from '../../verify/order-fields.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports } from '../reports.js';
+import { bearsOnReports, isSubscriber } from '../reports.js';
 import { readMonth } from '../testimony.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
@@ -31,6 +31,7 @@ export const noteForReport = orderKind(
     obey: (turn, { subscriber, month: of }, { body, record }) => {
       if (body.length === 0 || body.length > MAX_NOTE)
         return refuse('REPORT_NOTE_TOO_LONG', `a note has 1 to ${MAX_NOTE} bytes, and not ${body.length}`);
+      if (subscriber !== '' && !isSubscriber(turn.state, subscriber)) return refuse('SUBSCRIBER_UNKNOWN');
       const leaf = record();
       bearsOnReports(turn, leaf, { subscriber, from: beginningOf(of), to: beginningOf(of) });
       return accept(leaf);
