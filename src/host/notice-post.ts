@@ -71,6 +71,8 @@ const PAUSES_MS = [60_000, 120_000, 300_000, 600_000, 1_200_000, 3_600_000] as c
 const LONGEST_AWAY_MS = 300_000;
 /** Nodes fetch a report from each other within seconds. */
 const FILES_MS = 2_000;
+/** Then the letter goes alone: word of a stop or a stolen key may wait behind it. */
+const WITHOUT_FILES_MS = 300_000;
 const DAY_MS = 86_400_000;
 
 type Sent = Omit<NoticeSent, 'outcome' | 'reply'>;
@@ -86,6 +88,8 @@ interface Lane {
   notBefore: number;
   /** When it was last put on record that this contact is not reached; null: it is. Unit: ms, as `now`. */
   deferredAt: number | null;
+  /** Since when the next letter waits for what goes with it. */
+  withoutFilesSince: number | null;
 }
 
 interface Rest {
@@ -180,7 +184,14 @@ export class NoticePost {
     const details = Buffer.from(hash).toString('hex');
     const known = this.#lanes.get(key);
     if (known?.details === details) return known;
-    const lane: Lane = { details, next: 0, failures: 0, notBefore: 0, deferredAt: null };
+    const lane: Lane = {
+      details,
+      next: 0,
+      failures: 0,
+      notBefore: 0,
+      deferredAt: null,
+      withoutFilesSince: null,
+    };
     this.#lanes.set(key, lane);
     return lane;
   }
@@ -217,12 +228,12 @@ export class NoticePost {
       return;
     }
     const files = contact.way === 'email' ? await this.#office.files(letter, said) : [];
-    if (files === null) {
+    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < WITHOUT_FILES_MS) {
       lane.notBefore = this.#now() + FILES_MS;
       return;
     }
     const envelope = { letter, subscriber: to.subscriber, address: contact.address, language: said.language };
-    this.#judge(sent, contact.way, await way.send({ ...envelope, files }), lane);
+    this.#judge(sent, contact.way, await way.send({ ...envelope, files: files ?? [] }), lane);
   }
 
   #judge(sent: Sent, way: Contact['way'], attempt: Attempt, lane: Lane): void {
@@ -240,6 +251,7 @@ export class NoticePost {
     lane.next = sent.notice + 1;
     lane.failures = 0;
     lane.deferredAt = null;
+    lane.withoutFilesSince = null;
     this.#results.push({ ...sent, outcome: attempt.kind, reply: attempt.reply.slice(0, 32) });
     if (attempt.kind === 'refused') this.#tellRefused(sent, attempt.reply);
   }

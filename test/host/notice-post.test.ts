@@ -189,3 +189,16 @@ test('a letter waits for its files, and is not sent without them meanwhile', asy
   t.deepEqual(attached, [[report]]);
   post.close();
 });
+
+test('files that never come hold up the later letters for minutes, not for a month', async (t) => {
+  const { notices, sent, open, pass } = town(
+    ['a'],
+    () => delivered,
+    () => (sent.length === 0 ? null : []),
+  );
+  notices.push(1, 2);
+  const post = open(() => true);
+  await pass(post, 360_000);
+  t.deepEqual(sent, ['a 1', 'a 2']);
+  post.close();
+});
