@@ -159,7 +159,7 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const olderThan = (age: number): readonly string[] =>
     facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
   const drill = ([id = '']: readonly string[]) => ({
-    remedy: ['stop', 'release'].map((order) => `taactl client ${order} ${id} --reason drill`),
+    remedy: [`taactl drill stop ${id}`],
   });
   const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY)];
   if (never.length > 0)

@@ -1,6 +1,6 @@
 /** What the register shows: papers that are in force, drills and audits that were held, and cases that nobody has left lying. */
 
-import { ELSEWHERE, readers } from '../../../register/entry.js';
+import { ELSEWHERE, EVERYBODY, readers } from '../../../register/entry.js';
 import { entryKinds, firstStage, stagesOf, type EntryKind } from '../../../register/kinds.js';
 import { lacksOf, lastDay, SOON } from '../../../register/standing.js';
 import { sitesOf, subscribersOf, type EntryFacts } from '../cluster-facts.js';
@@ -20,11 +20,16 @@ import {
 /** It has no steps: it is there, or not. */
 const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
 
-/** The TAA policy is not entered by hand. */
-const PUBLISH_POLICY = [
-  'taactl practice draft --out DIR',
-  'taactl practice publish DIR --url URL --responsible NAME',
-];
+/** What is not entered by hand: these commands do the thing, and leave its entry. */
+const commands: Readonly<Partial<Record<EntryKind, readonly string[]>>> = {
+  'taa-policy': [
+    'taactl practice draft --out DIR',
+    'taactl practice publish DIR --url URL --responsible NAME',
+  ],
+  'drill-restore': ['taactl drill restore --from DIR'],
+  'drill-stop': ['taactl drill stop DEVICE'],
+  'drill-site-loss': ['taactl drill site-loss SITE'],
+};
 
 function wantedOf({ facts }: Scene, kind: EntryKind): readonly Wanted[] {
   const one = { kind, site: null, subscriber: null };
@@ -38,10 +43,21 @@ function wantedOf({ facts }: Scene, kind: EntryKind): readonly Wanted[] {
   }
 }
 
-const isFor = (entry: EntryFacts, { kind, site, subscriber }: Wanted): boolean =>
-  entry.kind === kind &&
-  (site === null || entry.sites.includes(site)) &&
-  (subscriber === null || entry.subscribers.includes(subscriber) || entry.subscribers.includes('all'));
+/** Sorted once, because thousands of subscribers may each have an entry. Oldest first. */
+function byWanted(
+  entries: readonly EntryFacts[],
+  kind: EntryKind,
+): (wanted: Wanted) => readonly EntryFacts[] {
+  const { each } = entryKinds[kind];
+  if (each === 'authority') return () => entries;
+  const byName = new Map<string | null, EntryFacts[]>();
+  for (const entry of entries)
+    for (const name of each === 'site' ? entry.sites : entry.subscribers)
+      byName.set(name, [...(byName.get(name) ?? []), entry]);
+  const ofAll = each === 'subscriber' ? (byName.get(EVERYBODY) ?? []) : [];
+  return ({ site, subscriber }) =>
+    [...(byName.get(site ?? subscriber) ?? []), ...ofAll].sort((a, b) => a.number - b.number);
+}
 
 /** @param stage that it must have reached; by default `held`, or the only one of a paper */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
@@ -49,11 +65,10 @@ export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): re
   if (!entryKinds[kind].needed) return openCases(scene, entries).map((found) => named(kind, null, found));
   const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
   const rank = ({ colour }: Finding): number => colours.indexOf(colour);
+  const entriesFor = byWanted(entries, kind);
   return wantedOf(scene, kind).map((wanted) => {
     // Of equally good ones the newest.
-    const judged = entries
-      .filter((entry) => isFor(entry, wanted))
-      .map((entry) => judge(scene, entry, reached));
+    const judged = entriesFor(wanted).map((entry) => judge(scene, entry, reached));
     const [best = missing(wanted, reached)] = judged.reverse().sort((a, b) => rank(a) - rank(b));
     return { ...named(kind, wanted.site ?? wanted.subscriber, best), site: wanted.site };
   });
@@ -87,7 +102,8 @@ function named(kind: EntryKind, of: string | null, found: Finding): Finding {
 
 /** The commands that open such an entry, and take it to its stage. */
 export function opening({ kind, site, subscriber }: Wanted, stage: string): readonly string[] {
-  if (kind === 'taa-policy') return PUBLISH_POLICY;
+  const own = commands[kind];
+  if (own !== undefined) return own;
   const { demands } = entryKinds[kind];
   const open = [
     `taactl register open ${kind} --title TITLE`,
