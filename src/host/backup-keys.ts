@@ -4,6 +4,7 @@
  */
 
 import { createPrivateKey } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Authority } from '../authority/api.js';
@@ -46,11 +47,15 @@ export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCo
   for (const [name, bytes] of copies) await writer.write(`keys/${node}/${name}`, bytes);
 }
 
+/** People and their file managers leave files beside the folders of the nodes. */
+const nodesIn = async (path: string): Promise<readonly string[]> =>
+  (await namesIn(join(path, 'keys'))).filter((name) => statSync(join(path, 'keys', name)).isDirectory());
+
 /** Keys that were replaced or reported as stolen, and those of members that have left for good. @returns the files */
 export async function removeSpentKeys(writer: BackupWriter, authority: Authority): Promise<string[]> {
   const { current, attested } = authority.membership();
   const removed: string[] = [];
-  for (const node of await namesIn(join(writer.path, 'keys'))) {
+  for (const node of await nodesIn(writer.path)) {
     // Until a change is attested, a recovery needs the members before it.
     const hasLeft = attested && current.former.some(({ id }) => id === node);
     for (const name of KEYS) {
@@ -69,7 +74,7 @@ export async function removeSpentKeys(writer: BackupWriter, authority: Authority
 /** Nodes whose log keys are in this backup. */
 export async function nodesWithKeys(path: string): Promise<readonly string[]> {
   const nodes: string[] = [];
-  for (const node of await namesIn(join(path, 'keys')))
+  for (const node of await nodesIn(path))
     if ((await namesIn(join(path, 'keys', node))).includes('log.key')) nodes.push(node);
   return nodes;
 }

@@ -33,6 +33,7 @@ import { asked, engineLoads, requireRecovered } from '../../src/store/index.js';
 import { logIndex } from '../../src/raft/types.js';
 import { taiNs } from '../../src/time/types.js';
 import { until } from '../cluster/until.js';
+import { noRocksdb } from '../store/harness.js';
 import { backupStage } from './backup-stage.js';
 
 type Stage = Awaited<ReturnType<typeof backupStage>>;
@@ -73,51 +74,41 @@ for (const engine of ['leveldb', 'rocksdb'] as const) {
   const loads = await engineLoads(engine);
   for (const version of [5, 6]) {
     const title = `${engine}, version ${version}: a backup and what is restored from it verify, also of a trimmed log`;
-    (loads ? test.serial : test.serial.skip)(
-      loads ? title : `${title} (the engine does not load)`,
-      async (t) => {
-        const stage = await backupStage(t, { engine, version });
-        stage.register('tsa');
-        stage.records(300);
-        await stage.commit();
-        const { said } = await stage.backUp();
-        t.regex(
-          said,
-          version === 5 ? /from version 6 of the state machine on/ : /puts this backup on record/,
-        );
-        t.is(await requireIntact(t, stage), stage.ledger.size);
+    (loads ? test.serial : test.serial.skip)(loads ? title : `${title}${noRocksdb}`, async (t) => {
+      const stage = await backupStage(t, { engine, version });
+      stage.register('tsa');
+      stage.records(300);
+      await stage.commit();
+      const { said } = await stage.backUp();
+      t.regex(said, version === 5 ? /from version 6 of the state machine on/ : /puts this backup on record/);
+      t.is(await requireIntact(t, stage), stage.ledger.size);
 
-        stage.records(4_200);
-        await stage.commit();
-        const trimmable = logIndex(stage.cluster.index);
-        stage.digest();
-        stage.records(300);
-        await stage.commit();
-        await asked((done) => stage.node.log.compact(trimmable, done));
-        const published = stage.ledger.size;
-        stage.records(300);
-        await stage.commit(false);
-        await stage.backUp();
-        t.is(
-          await requireIntact(t, stage),
-          published,
-          'what nobody has signed may never have been committed',
-        );
+      stage.records(4_200);
+      await stage.commit();
+      const trimmable = logIndex(stage.cluster.index);
+      stage.digest();
+      stage.records(300);
+      await stage.commit();
+      await asked((done) => stage.node.log.compact(trimmable, done));
+      const published = stage.ledger.size;
+      stage.records(300);
+      await stage.commit(false);
+      await stage.backUp();
+      t.is(await requireIntact(t, stage), published, 'what nobody has signed may never have been committed');
 
-        const { file, data } = stage.configuration('again', { store: { engine } });
-        await stage.restore(file);
-        t.like(await stage.audit(data), {
-          verdict: 'intact',
-          head: { size: published },
-          checkpoints: 3,
-          witnessed: null,
-          directory: { engine },
-        });
-        const outline = parse(await recoveryOutline(file)) as { logSize: number; directory: string };
-        t.is(outline.logSize, published);
-        t.not(outline.directory, hexOf(stage.node.identity.incarnation));
-      },
-    );
+      const { file, data } = stage.configuration('again', { store: { engine } });
+      await stage.restore(file);
+      t.like(await stage.audit(data), {
+        verdict: 'intact',
+        head: { size: published },
+        checkpoints: 3,
+        witnessed: null,
+        directory: { engine },
+      });
+      const outline = parse(await recoveryOutline(file)) as { logSize: number; directory: string };
+      t.is(outline.logSize, published);
+      t.not(outline.directory, hexOf(stage.node.identity.incarnation));
+    });
   }
 }
 
@@ -350,6 +341,7 @@ test.serial(
     const keysPassphraseFile = stage.at('safe.pass');
     writeFileSync(keysPassphraseFile, 'a long sentence\n', { mode: 0o600 });
     t.regex((await stage.backUp({ keysPassphraseFile })).warned, /only that of tokyo is known/);
+    writeFileSync(join(stage.to, 'keys/.DS_Store'), '');
     const copies = join(stage.to, 'keys/tokyo');
     for (const name of ['tls', 'issuing', 'log'])
       t.regex(readFileSync(join(copies, `${name}.key`), 'latin1'), /^-----BEGIN ENCRYPTED PRIVATE KEY/);
