@@ -14,8 +14,7 @@ export interface Doubtful {
 /** Null narrows nothing. */
 export interface Doubt {
   readonly devices: readonly string[] | null;
-  /** Who measured. */
-  readonly nodes: readonly string[] | null;
+  readonly measuredBy: ((node: string) => boolean) | null;
   /** When the clocks were measured. TAI ns. */
   readonly since: bigint | null;
   readonly until: bigint | null;
@@ -36,8 +35,8 @@ export async function doubtOfKey(
   const record = devices.length > 0 || refusal === null ? null : await recordAt(connection, refusal);
   const issuer = record?.get('issuing') === true ? record.get('holder') : null;
   return typeof issuer === 'string'
-    ? { ...period, devices: null, nodes: [issuer] }
-    : { ...period, devices, nodes: null };
+    ? { ...period, devices: null, measuredBy: (node) => node === issuer }
+    : { ...period, devices, measuredBy: null };
 }
 
 /** @returns null if the nodes cannot tell: they are older, or still prepare their history */
@@ -64,7 +63,7 @@ export async function doubtfulCertificates(
 async function certified(
   connection: Connection,
   device: string,
-  { nodes, since, until }: Doubt,
+  { measuredBy, since, until }: Doubt,
 ): Promise<readonly number[]> {
   const { pastAuditsOf } = await import('../../src/wire/past-audits.js');
   const period = { fromTaiNs: String(since ?? 0n), toTaiNs: String(until ?? 0n) };
@@ -73,8 +72,7 @@ async function certified(
     const { value } = await connection.call('ListAudits', { device, ...period, start, count: PAGE });
     const page = pastAuditsOf(value);
     for (const audit of page.audits)
-      if (audit.end?.kind === 'certified' && (nodes === null || nodes.includes(audit.node)))
-        found.push(audit.sequence);
+      if (audit.end?.kind === 'certified' && measuredBy?.(audit.node) !== false) found.push(audit.sequence);
     start = page.next;
   }
   return found;

@@ -4,17 +4,19 @@ import type { RecordType } from '../../src/authority/records.js';
 import { equalBytes } from '../../src/base/bytes.js';
 import type { CborMap } from '../../src/base/cbor.js';
 import type { Connection } from '../../src/operator/connection.js';
+import { EVERYBODY } from '../../src/register/entry.js';
 import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
-import { integerOf } from '../../src/verify/audit-records.js';
+import { integerOf, recordOf } from '../../src/verify/audit-records.js';
 import { recordJson, recordTable, seen, tellOfReading } from './audit.js';
+import { unitsOf } from './client-units.js';
 import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubt } from './doubtful-certificates.js';
 import { utc } from './durations.js';
 import { command } from './options.js';
 import { exitCodes, usageError } from './outcome.js';
 import { recordAt } from './proposal.js';
 import { entryNumbered, type KnownEntry } from './register-entries.js';
-import { print, withConnection, type Session } from './settings.js';
+import { print, withConnection, type Connected, type Session } from './settings.js';
 import { renderFields } from './table.js';
 
 /** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
@@ -73,42 +75,50 @@ async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<
 
 const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
-/** What began an incident by itself also ended the harm: the key is refused, the clock or the device stopped. */
-async function doubtOf(connection: Connection, entry: KnownEntry, cause: Cause | null): Promise<Doubt> {
+/** Devices that had the key, or a time-stamping unit with it: the report of the key took that unit from them. */
+async function usersOfKey(connected: Connected, cause: Cause): Promise<readonly string[]> {
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  const { pastRecords } = await import('../../src/auditor/past.js');
+  const { readUnitCertificate } = await import('../../src/verify/time-stamp-token.js');
+  const { connection } = connected;
+  const isIt = (spki: Uint8Array | undefined): boolean =>
+    spki !== undefined && equalBytes(spki, cause.record.get('spki') as Uint8Array);
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const users = clients.filter(({ keys }) => keys.some(({ spki }) => isIt(spki))).map(({ device }) => device);
+  const question = { filter: { type: 'units' }, start: 0, end: cause.leaf, limit: cause.leaf, newest: false };
+  for (const { leaf } of await pastRecords(new LogReader(connection), question, () => undefined)) {
+    const record = recordOf(leaf);
+    const hash = record?.get('details');
+    const units = hash instanceof Uint8Array ? await unitsOf(connected, hash) : [];
+    if (units.some((der) => isIt(readUnitCertificate(der)?.spki)))
+      users.push(record?.get('device') as string);
+  }
+  return users;
+}
+
+/** What began an incident by itself also ended the harm: the key is refused, the clock or the device stopped. */
+async function doubtOf(connected: Connected, entry: KnownEntry, cause: Cause | null): Promise<Doubt> {
+  const { connection } = connected;
   const since = entry.since ?? 0n;
   if (cause?.name === 'keyCompromised') {
-    const spki = cause.record.get('spki') as Uint8Array;
-    const users = clients.filter(({ keys }) =>
-      keys.some((key) => equalBytes(new Uint8Array(key.spki), spki)),
-    );
     const period = { since: integerOf(cause.record.get('since')), until: cause.time };
-    return doubtOfKey(
-      connection,
-      users.map(({ device }) => device),
-      cause.leaf,
-      period,
-    );
+    return doubtOfKey(connection, await usersOfKey(connected, cause), cause.leaf, period);
   }
   if (cause?.name === 'clockOutOfTolerance') {
-    const nodes = [cause.record.get('node') as string];
-    return { devices: null, nodes, since: earlier(since, cause.time - BEFORE), until: cause.time };
+    const measuredBy = (node: string): boolean => node === cause.record.get('node');
+    return { devices: null, measuredBy, since: earlier(since, cause.time - BEFORE), until: cause.time };
   }
+  const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const { nodes } = (await connection.call('GetStatus', {})).value;
   const { sites, subscribers } = entry;
   const stopped = cause?.record.get('device');
-  const theirs = clients
-    .filter(({ subscriber }) => subscribers.includes(subscriber))
-    .map(({ device }) => device);
+  const isAll = subscribers.length === 0 || subscribers.includes(EVERYBODY);
+  const theirs = clients.filter(({ subscriber }) => isAll || subscribers.includes(subscriber));
+  // A node that has left may be the very one that the incident is about.
+  const elsewhere = nodes.filter(({ site }) => sites.length > 0 && !sites.includes(site));
   return {
-    devices:
-      typeof stopped === 'string'
-        ? [stopped]
-        : subscribers.length === 0 || subscribers.includes('all')
-          ? null
-          : theirs,
-    nodes:
-      sites.length === 0 ? null : nodes.filter(({ site }) => sites.includes(site)).map(({ node }) => node),
+    devices: typeof stopped === 'string' ? [stopped] : theirs.map(({ device }) => device),
+    measuredBy: (name) => !elsewhere.some(({ node }) => node === name),
     since,
     until: cause?.time ?? entry.closed,
   };
@@ -146,7 +156,7 @@ export const incidentCommand = command(
           `entry ${entry.number} is no incident; taactl register list --kind incident shows them`,
         );
       const cause = await causeOf(connection, entry);
-      const doubt = await doubtOf(connection, entry, cause);
+      const doubt = await doubtOf(connected, entry, cause);
       const doubtful = await doubtfulCertificates(connection, doubt);
       const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
       const { records, cut } = await timelineOf(connection, entry, began - BEFORE, session);

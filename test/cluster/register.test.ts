@@ -1,5 +1,6 @@
 /** A year's papers of a TAA, as its people keep them: a list is imported, a site loses its disk of documents, a paper is erased. */
 
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -130,6 +131,9 @@ test.serial('an incident has its timeline from the log, and names the certificat
   const holder = cluster.files.enrol('client', 'tsa-1');
   const { certificate } = holder.files;
   t.is((await admin('client', 'register', '--client-cert', certificate, '--subscriber', 's-1')).code, 0);
+  const unit = ['-keyout', file('unit.key'), '-out', file('unit.pem'), '-subj', '/CN=Unit 7'];
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...unit], { stdio: 'ignore' });
+  t.is((await admin('client', 'add-unit', 'tsa-1', file('unit.pem'))).code, 0);
   const tsa = cluster.connectTsa(holder, { store: file('store') });
   t.teardown(() => tsa.close());
   const { device, sequence } = await tsa.permitted(60_000);
@@ -154,6 +158,8 @@ test.serial('an incident has its timeline from the log, and names the certificat
   const reported = ['register', 'open', 'incident', '--title', 'Water', '--since', '2020-01-01'];
   t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, isInDoubt: true });
   t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
+  const ofUnit = ['key', 'compromise', file('unit.pem'), '--reason', 'stolen', '--out', file('requests')];
+  t.like(await incident(...ofUnit), { cause: 'keyCompromised', isInDoubt: true });
   const stolen = await incident('key', 'compromise', certificate, '--reason', 'stolen');
   t.like(stolen, { cause: 'keyCompromised', isInDoubt: true });
   t.regex(stolen.types.join(), /nodeStarted,.*credential,notice,.*keyCompromised,incident/);
