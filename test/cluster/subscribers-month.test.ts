@@ -7,7 +7,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { CborValue } from '../../src/base/cbor.js';
 import type { Holder } from '../../src/lab/cluster-files.js';
 import { hostClock, LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
@@ -18,6 +17,7 @@ import { MailServer, eximPath } from '../host/mail-server.js';
 import { readMail, type Mail } from '../host/read-mail.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine } from './command-line.js';
+import { releasedProgram } from './released-program.js';
 import { until } from './until.js';
 
 const HOUR = 3_600_000;
@@ -57,37 +57,39 @@ test.after.always(async () => {
   for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
 });
 
-act('two subscribers bring three devices', async (t) => {
-  const [port = 0] = await freePorts(1);
-  mailServer = new MailServer(mailDirectory, port);
-  await mailServer.start();
-  cluster = await LabCluster.start({
-    directory: join(directory, 'cluster'),
-    policy: new Map<string, CborValue>([...LAB_POLICY, ['reportDay', 1], ['suspensionNotice', HOUR * 1e6]]),
-    notices: { smtp: { server: `127.0.0.1:${port}`, tls: 'none', sender: 'TAA <notices@taa.example>' } },
-    ahead,
-  });
-  for (const id of both) {
-    const { name, language, mailbox } = subscribers[id];
-    await admin(
-      'subscriber',
-      'set',
-      id,
-      '--name',
-      name,
-      '--language',
-      language,
-      '--email',
-      `${mailbox}@yamada.example`,
-    );
+act('two subscribers bring three devices to a cluster of the first release', async (t) => {
+  const { taad: program } = await releasedProgram();
+  cluster = await LabCluster.start({ ...stage(), stateMachineVersion: 5, process: { program } });
+  for (const id of both)
     for (const device of subscribers[id].devices) {
       const holder = cluster.files.enrol('client', device);
       holders.set(device, holder);
       await admin('client', 'register', '--client-cert', holder.files.certificate, '--subscriber', id);
     }
+  await t.notThrowsAsync(allPermitted());
+});
+
+act('the cluster is upgraded, and learns whom to tell', async (t) => {
+  await switchDevicesOff();
+  await cluster.close();
+  const [port = 0] = await freePorts(1);
+  mailServer = new MailServer(mailDirectory, port);
+  await mailServer.start();
+  const smtp = { server: `127.0.0.1:${port}`, tls: 'none', sender: 'TAA <notices@taa.example>' };
+  cluster = await LabCluster.start({ ...stage(), notices: { smtp } });
+  await until(
+    'every member knows version 6',
+    async () => (await admin('node', 'raise-version', '6')).code === 0,
+  );
+  const change = join(directory, 'change.yaml');
+  writeFileSync(change, 'reportDay: 1\nsuspensionNotice: 1h\n');
+  await admin('policy', 'change', change, '--based-on', '1');
+  for (const id of both) {
+    const { name, language, mailbox } = subscribers[id];
+    const contact = ['--language', language, '--email', `${mailbox}@yamada.example`];
+    await admin('subscriber', 'set', id, '--name', name, ...contact);
   }
-  switchDevicesOn();
-  await t.notThrowsAsync(Promise.all([...devices.values()].map((device) => device.permitted(180_000))));
+  await t.notThrowsAsync(allPermitted());
 });
 
 act('a maintenance is announced to both in their language, and acknowledged', async (t) => {
@@ -241,6 +243,13 @@ act('an auditor derives the same reports from a copied directory', async (t) => 
 });
 
 // ---- the stage -----------------------------------------------------------------------------------------------------
+
+const stage = () => ({ directory: join(directory, 'cluster'), policy: LAB_POLICY, ahead });
+
+async function allPermitted(): Promise<void> {
+  switchDevicesOn();
+  await Promise.all([...devices.values()].map((device) => device.permitted(180_000)));
+}
 
 /** @throws unless it succeeds */
 async function admin(...args: string[]): Promise<Ran> {
