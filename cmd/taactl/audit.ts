@@ -167,7 +167,7 @@ const tail = command(
         return;
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
-      print(session, flags, document, () => recordTable(records));
+      print(session, flags, document, () => (isSelective(flags) ? foundTable : recordTable)(records));
     });
   },
 );
@@ -235,16 +235,23 @@ const recordColumns: readonly Column<SeenRecord>[] = [
   { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
 ];
 
-export const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
+const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
 
-/** A spreadsheet has room for more. */
-const csvColumns: readonly Column<SeenRecord>[] = [
+const datedColumns: readonly Column<SeenRecord>[] = [
   ...recordColumns.slice(0, 2),
   {
     title: 'cluster time (JST)',
     value: ({ view }) => timeOf(view, 'time', (tai) => formatJst(tai, builtinLeapTable)),
   },
-  ...recordColumns.slice(2, -1),
+  ...recordColumns.slice(2),
+];
+
+/** Whoever asks for something that happened knows its time in Japan. */
+export const foundTable = (records: readonly SeenRecord[]): string => renderTable(datedColumns, records);
+
+/** A spreadsheet has room for more. */
+const csvColumns: readonly Column<SeenRecord>[] = [
+  ...datedColumns.slice(0, -1),
   { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view)) },
 ];
 

@@ -8,7 +8,7 @@ import { EVERYBODY } from '../../src/register/entry.js';
 import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
 import { integerOf, recordOf } from '../../src/verify/audit-records.js';
-import { recordJson, recordTable, seen, tellOfReading } from './audit.js';
+import { foundTable, recordJson, seen, tellOfReading } from './audit.js';
 import { unitsOf } from './client-units.js';
 import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubt } from './doubtful-certificates.js';
 import { utc } from './durations.js';
@@ -197,7 +197,7 @@ export const incidentCommand = command(
                 ]),
           ]),
           ...(doubtful === null || doubtful.length === 0 ? [] : [doubtfulTable(doubtful)]),
-          recordTable(records),
+          foundTable(records),
         ].join('\n'),
       );
     }),
