@@ -69,10 +69,10 @@ test.serial('papers, daily reports and a stop drill turn their rows green', asyn
   t.is(imported.code, 0, imported.err);
   t.deepEqual((await rowOf('F5')).sites, { fukuoka: 'green', osaka: 'green', tokyo: 'green' });
 
-  const [stop = '', release = ''] = (await rowOf('T3')).findings[0]?.remedy ?? [];
-  t.is((await admin(...stop.split(' ').slice(1))).code, 0);
-  t.true(await until(async () => (await rowOf('T3')).findings[0]?.colour === 'green'));
-  t.is((await admin(...release.split(' ').slice(1))).code, 0);
+  const [drill = ''] = (await rowOf('T3')).findings[0]?.remedy ?? [];
+  const held = await admin(...drill.split(' ').slice(1));
+  t.is(held.code, 0, held.err);
+  t.true(await until(async () => (await rowOf('T3')).colour === 'green'));
 
   t.true(await until(async () => (await rowOf('T2')).colour === 'green'));
   t.regex((await rowOf('O10.2')).findings[0]?.says.en ?? '', /in the clear/);
