@@ -6,7 +6,7 @@
 import { concat } from '../base/bytes.js';
 import { durNs, taiNs } from '../time/types.js';
 import type { AuditEnd, AuditFact, AuditRow, Found } from './audit-row.js';
-import { encodeTable, TableReader, type Column, type Table } from './columns.js';
+import { encodeTable, numbersIn, TableReader, type Column, type Table } from './columns.js';
 
 /** What measurements have in common. */
 export interface Terms extends Pick<
@@ -144,15 +144,14 @@ function measuredIn(
   { terms }: InCommon,
   ends: Map<number, AuditEnd>,
 ): AuditFact[] {
-  const [places = none, sequences = none, leaves = none, starts = none, widths = none, lows = none, ...rest] =
-    table;
-  const [further = none, delays = none] = rest;
+  const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
+  const [starts = none, widths = none, lows = none, further = none, delays = none] = table.slice(3);
   let [sequence, leaf, earliest] = [0, 0, 0n];
   return Array.from(places, (place, row): AuditFact => {
-    const common = terms[Number(place)];
+    const common = terms[place];
     if (common === undefined) throw new RangeError('the terms of an audit are missing');
-    sequence += Number(at(sequences, row));
-    leaf += Number(at(leaves, row));
+    sequence += sequences[row] ?? 0;
+    leaf += leaves[row] ?? 0;
     earliest = BigInt.asIntN(64, earliest + at(starts, row));
     const latest = earliest + at(widths, row);
     const low = at(lows, row);
@@ -186,14 +185,15 @@ function measuredIn(
 
 /** By the number of the audit. */
 function endsIn(table: Table, { endings }: InCommon): Map<number, AuditEnd> {
-  const [places = none, sequences = none, leaves = none, times = none] = table;
+  const [places = new Float64Array(), sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
+  const times = table[3] ?? none;
   const ends = new Map<number, AuditEnd>();
   let [sequence, leaf, recorded] = [0, 0, 0n];
   places.forEach((place, row) => {
-    const reason = endings[Number(place)];
+    const reason = endings[place];
     if (reason === undefined) throw new RangeError('the end of an audit is missing');
-    sequence += Number(at(sequences, row));
-    leaf += Number(at(leaves, row));
+    sequence += sequences[row] ?? 0;
+    leaf += leaves[row] ?? 0;
     recorded = BigInt.asIntN(64, recorded + at(times, row));
     const end: AuditEnd =
       reason === ''

@@ -85,4 +85,16 @@ function columnIn(bytes: Uint8Array, at: number, width: number, rows: number): C
   return column;
 }
 
+/** Of values that a number holds exactly. From their halves: to make a BigInt of each and convert it is slow. */
+export function numbersIn(column: Column): Float64Array {
+  const halves = new DataView(column.buffer, column.byteOffset, column.byteLength);
+  const [low, high] = isLittleEndian ? [0, 4] : [4, 0];
+  const numbers = new Float64Array(column.length);
+  for (let row = 0; row < numbers.length; row++)
+    numbers[row] =
+      halves.getInt32(8 * row + high, isLittleEndian) * 2 ** 32 +
+      halves.getUint32(8 * row + low, isLittleEndian);
+  return numbers;
+}
+
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;

@@ -27,12 +27,15 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
   /** In the order of the log; the first ones whose end is known have left it. */
   const waiting = new Map<number, AuditRow>();
   const audits: AuditRow[] = [];
+  const take = (row: AuditRow): void => {
+    const result = resultOf(row);
+    if (!failed || (result !== 'passed' && result !== 'waiting')) audits.push(row);
+  };
   const settle = (isLast: boolean): void => {
     for (const [sequence, row] of waiting) {
-      const result = resultOf(row);
-      if (audits.length > limit || (result === 'waiting' && !isLast)) return;
+      if (audits.length > limit || (resultOf(row) === 'waiting' && !isLast)) return;
       waiting.delete(sequence);
-      if (!failed || (result !== 'passed' && result !== 'waiting')) audits.push(row);
+      take(row);
     }
   };
   for (const stretch of stretches) {
@@ -44,7 +47,8 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
         const row = waiting.get(fact.sequence);
         if (row !== undefined) waiting.set(fact.sequence, { ...row, end: fact.end });
       } else if (fact.row.leaf >= from && isWithin(instantOf(fact.row), period)) {
-        waiting.set(fact.row.sequence, fact.row);
+        if (waiting.size === 0 && resultOf(fact.row) !== 'waiting') take(fact.row);
+        else waiting.set(fact.row.sequence, fact.row);
       }
     }
     settle(false);

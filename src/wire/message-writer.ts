@@ -16,7 +16,7 @@ export class MessageWriter {
 
   /** As protobuf does, a zero is left out. The field's number is below 16, as everywhere here. */
   integer(field: number, value: number | bigint): this {
-    if (value === 0 || value === 0n) return this;
+    if (typeof value === 'number' ? value === 0 : value === 0n) return this;
     this.#key(field, wireType.varint);
     if (typeof value === 'number' && value >>> 0 === value) this.#varint(0, value);
     else {
@@ -49,6 +49,18 @@ export class MessageWriter {
     this.#bytes[start - 2] = (length & 0x7f) | 0x80;
     this.#bytes[start - 1] = length >>> 7;
     return this;
+  }
+
+  /** @returns writes the same fields once more, which is much faster */
+  repeatable(write: () => void): () => void {
+    const start = this.#at;
+    write();
+    const end = this.#at;
+    return () => {
+      this.#room(end - start);
+      this.#bytes.copyWithin(this.#at, start, end);
+      this.#at += end - start;
+    };
   }
 
   finish(): Uint8Array {

@@ -53,20 +53,35 @@ const verdictNumbers: Readonly<Record<StatementVerdict, number>> = { pass: 1, fa
 /** The bytes of a ListAuditsResponse. */
 export function encodePastAudits({ audits, next, size }: PastAuditsMessage): Uint8Array {
   const writer = new MessageWriter();
-  for (const audit of audits) writer.message(1, () => writeAudit(writer, audit));
+  const terms = termsWriter(writer);
+  for (const audit of audits) writer.message(1, () => writeAudit(writer, audit, terms));
   return writer
     .integer(2, next ?? 0)
     .integer(3, size)
     .finish();
 }
 
-function writeAudit(writer: MessageWriter, audit: PastAuditMessage): void {
-  const { found, end } = audit;
-  writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
-  if (found !== null)
-    writer.message(4, () => {
-      writer.integer(1, found.earliest).integer(2, found.latest).integer(3, found.low).integer(4, found.high);
-    });
+type WriteTerms = (audit: PastAuditMessage) => void;
+
+/** Most audits have the verdict and the terms of the one before. */
+function termsWriter(writer: MessageWriter): WriteTerms {
+  let last: { readonly audit: PastAuditMessage; readonly again: () => void } | null = null;
+  return (audit) => {
+    if (last !== null && haveSameTerms(last.audit, audit)) last.again();
+    else last = { audit, again: writer.repeatable(() => writeTerms(writer, audit)) };
+  };
+}
+
+const haveSameTerms = (a: PastAuditMessage, b: PastAuditMessage): boolean =>
+  a.verdict === b.verdict &&
+  a.reason === b.reason &&
+  a.limit === b.limit &&
+  a.interval === b.interval &&
+  a.lease === b.lease &&
+  a.certificateLife === b.certificateLife &&
+  a.policyVersion === b.policyVersion;
+
+function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
   writer
     .integer(5, verdictNumbers[audit.verdict])
     .text(6, audit.reason)
@@ -74,9 +89,18 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage): void {
     .integer(8, audit.interval)
     .integer(9, audit.lease)
     .integer(10, audit.certificateLife)
-    .integer(11, audit.policyVersion)
-    .integer(12, audit.recorded)
-    .integer(13, zigzag(audit.taiMinusUtc));
+    .integer(11, audit.policyVersion);
+}
+
+function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: WriteTerms): void {
+  const { found, end } = audit;
+  writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
+  if (found !== null)
+    writer.message(4, () => {
+      writer.integer(1, found.earliest).integer(2, found.latest).integer(3, found.low).integer(4, found.high);
+    });
+  terms(audit);
+  writer.integer(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
   if (end !== null)
     writer.message(14, () => {
       writer

@@ -56,3 +56,10 @@ test('a month of audits fits into one answer', (t) => {
   t.true(bytes.length < 4 << 20, `${bytes.length} bytes`);
   t.is(read(bytes).audits.length, 20_000);
 });
+
+test('an audit that differs from the one before in any one of its terms has its own', (t) => {
+  const lengths = ['limit', 'interval', 'lease', 'certificateLife'].map((name) => ({ [name]: durNs(7n) }));
+  const changes = [...lengths, { verdict: 'fail' as const }, { reason: 'X' }, { policyVersion: 4 }];
+  const audits = changes.flatMap((change) => [certified, certified, { ...certified, ...change }]);
+  t.deepEqual(read(encodePastAudits({ audits, next: null, size: 1 })).audits, audits);
+});
