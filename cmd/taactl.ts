@@ -2,8 +2,6 @@
 /** The operator's and auditor's program: `taactl --help`. */
 
 import { packageVersion } from '../src/host/version.js';
-import { exitCodes } from './taactl/outcome.js';
-import { runTaactl } from './taactl/program.js';
 
 const interruption = new AbortController();
 let isOutputLost = false;
@@ -14,20 +12,30 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE' || isOutputLost) return;
   isOutputLost = true;
   process.stderr.write(`taactl: the output could not be written: ${error.message}\n`);
-  process.exitCode = exitCodes.failed;
+  process.exitCode = 1;
 });
 
-const ended = await runTaactl(
-  { arguments: process.argv.slice(2), version: packageVersion() },
-  {
-    stdout: process.stdout,
-    stderr: process.stderr,
-    environment: process.env,
-    interrupted: () => {
-      process.once('SIGINT', () => interruption.abort());
-      return interruption.signal;
+async function run(args: readonly string[], version: string): Promise<number> {
+  // Scripts ask this to see whether the program is there; loading the parser would double the time.
+  if (args.length === 1 && args[0] === '--version') {
+    process.stdout.write(`${version}\n`);
+    return 0;
+  }
+  const { runTaactl } = await import('./taactl/program.js');
+  return runTaactl(
+    { arguments: args, version },
+    {
+      stdout: process.stdout,
+      stderr: process.stderr,
+      environment: process.env,
+      interrupted: () => {
+        process.once('SIGINT', () => interruption.abort());
+        return interruption.signal;
+      },
     },
-  },
-);
+  );
+}
+
+const ended = await run(process.argv.slice(2), packageVersion());
 // A loss of output counts more, whether it was told before this or is told after it.
 process.exitCode ??= ended;

@@ -5,30 +5,12 @@
 
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
-import { approvalCommands } from './approval.js';
-import { auditCommands } from './audit.js';
-import { caCommands } from './ca.js';
-import { certCommands } from './cert.js';
-import { clientCommands } from './client.js';
-import { clockCommands } from './clock.js';
-import { complianceCommands } from './compliance.js';
-import { noticeCommands } from './notice.js';
-import { keyCommands } from './key.js';
-import { documentCommands } from './document.js';
-import { drillCommands } from './drill.js';
-import { nodeCommands } from './node.js';
-import { personCommands } from './person.js';
-import { policyCommands } from './policy.js';
-import { practiceCommands } from './practice.js';
-import { recoveryCommands } from './recovery.js';
-import { serviceCommands } from './service.js';
-import { reportCommands } from './report.js';
-import { registerCommands } from './register.js';
+import { loadCommands } from './commands.js';
+import type { Command } from './options.js';
 import { exitCodeOf, exitCodes, messageOf, usageError } from './outcome.js';
 import { globalOptions, type Session, type Surroundings } from './settings.js';
-import { subscriberCommands } from './subscriber.js';
-import { statusCommand } from './status.js';
 import { printable } from './table.js';
+import { commandLine } from './words.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];
@@ -63,8 +45,8 @@ function requireDevice(flags: object): true {
   return true;
 }
 
-/** Every command with its options. A command line that it refuses is thrown as a usage error. */
-export function commandTree(version: string, session: Session): Argv {
+/** These commands with their options. A command line that it refuses is thrown as a usage error. */
+export function commandTree(version: string, session: Session, commands: readonly Command[]): Argv {
   const cli = globalOptions(yargs())
     .scriptName('taactl')
     .locale('en')
@@ -91,40 +73,18 @@ export function commandTree(version: string, session: Session): Argv {
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
     .check(requireDevice);
-  const groups = [
-    statusCommand,
-    nodeCommands,
-    clockCommands,
-    clientCommands,
-    subscriberCommands,
-    noticeCommands,
-    policyCommands,
-    personCommands,
-    keyCommands,
-    approvalCommands,
-    serviceCommands,
-    registerCommands,
-    documentCommands,
-    practiceCommands,
-    complianceCommands,
-    recoveryCommands,
-    drillCommands,
-    reportCommands,
-    auditCommands,
-    certCommands,
-    caCommands,
-  ];
-  for (const group of groups) group(cli, session);
+  for (const command of commands) command(cli, session);
   return cli;
 }
 
 /** Runs one command line. @returns the exit code; never throws */
 export async function runTaactl(options: ProgramOptions, surroundings: Surroundings): Promise<number> {
   const session: Session = { ...surroundings, exitCode: exitCodes.ok };
-  const cli = commandTree(options.version, session);
   try {
+    const { args, words } = commandLine(options.arguments);
+    const cli = commandTree(options.version, session, await loadCommands(words[0]));
     let help = '';
-    await cli.parseAsync([...options.arguments], {}, (_error, _argv, output) => {
+    await cli.parseAsync([...args], {}, (_error, _argv, output) => {
       help = output;
     });
     if (help !== '') session.stdout.write(`${help}\n`);

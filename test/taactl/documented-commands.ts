@@ -3,7 +3,11 @@
  * command; a mention in the text may leave out what it does not speak of.
  */
 
+import { loadCommands } from '../../cmd/taactl/commands.js';
 import { commandTree } from '../../cmd/taactl/program.js';
+import { commandLine } from '../../cmd/taactl/words.js';
+
+const commands = await loadCommands();
 
 export interface DocumentedCommand {
   readonly text: string;
@@ -58,11 +62,11 @@ function parse(args: readonly string[]): string | null {
     interrupted: () => new AbortController().signal,
   };
   // After everything was validated, and before the command itself.
-  const cli = commandTree('0.0.0-test', session).middleware(() => {
+  const cli = commandTree('0.0.0-test', session, commands).middleware(() => {
     throw new Understood();
   }, false);
   try {
-    void cli.parse([...args], {}, () => undefined);
+    void cli.parse([...commandLine(args).args], {}, () => undefined);
     return null;
   } catch (error) {
     return error instanceof Understood ? null : (error as Error).message;

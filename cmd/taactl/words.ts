@@ -1,0 +1,40 @@
+/** Which command a command line names, known before any command is loaded. `ls` and plurals become the words that they stand for. */
+
+/** Alone, each lists what it names. */
+export const plurals: Readonly<Record<string, string>> = {
+  nodes: 'node',
+  clocks: 'clock',
+  clients: 'client',
+  subscribers: 'subscriber',
+  notices: 'notice',
+  people: 'person',
+  persons: 'person',
+  approvals: 'approval',
+  documents: 'document',
+  reports: 'report',
+};
+
+export interface CommandLine {
+  readonly args: readonly string[];
+  /** The first two arguments that are neither options nor their values. */
+  readonly words: readonly string[];
+}
+
+/** Of the options that all commands have, only these take no value. */
+const switches = ['--help', '--version', '--watch', '--dry-run'];
+
+const takesValue = (arg: string): boolean => /^(-o|--[^=]+)$/.test(arg) && !switches.includes(arg);
+
+export function commandLine(given: readonly string[]): CommandLine {
+  const args = [...given];
+  const places = () =>
+    args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 2);
+  const [first, second] = places();
+  if (first === undefined) return { args, words: [] };
+  const word = args[first] ?? '';
+  const singular = Object.hasOwn(plurals, word) ? plurals[word] : undefined;
+  const listing = (singular ?? word) === 'clock' ? 'status' : 'list';
+  if (second !== undefined && args[second] === 'ls') args[second] = listing;
+  if (singular !== undefined) args.splice(first, 1, singular, ...(second === undefined ? [listing] : []));
+  return { args, words: places().map((i) => args[i] ?? '') };
+}
