@@ -8,6 +8,7 @@ import type { FindRecords } from '../../src/compliance/gather.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { fetchSalted } from '../../src/operator/documents.js';
 import { LogReader } from '../../src/operator/log-reader.js';
+import { drillDaysIn } from '../../src/register/drills.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { entriesIn } from './register-entries.js';
 import { withConnection, type GlobalFlags, type Session } from './settings.js';
@@ -79,6 +80,7 @@ async function factsAt(connection: Connection): Promise<ClusterFacts> {
       suspensionNotice: BigInt(policy.suspensionNoticeNs),
       terminationNotice: BigInt(policy.terminationNoticeNs),
       reportDay: policy.reportDay,
+      drillDays: drillDaysIn(policy.drillDays),
     },
     people: people.value.people,
     devices: clients.value.clients.map(({ device, subscriber, stopped, policy: own }) => ({

@@ -84,6 +84,8 @@ export async function holdDrill(
       throw error;
     }
     holding.note('passed');
+    // Whatever waited for approvals on the way has got them.
+    session.exitCode = exitCodes.ok;
     const isClosed = await finish(holding, entry, protocol, make);
     const document = { kind: drill.kind, entry: entry.number, closed: isClosed, protocol };
     print(session, flags, document, () =>

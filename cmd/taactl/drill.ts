@@ -35,7 +35,7 @@ const restore = command(
 
 const stop = command(
   'stop <device>',
-  'really stop a test device, wait for its acknowledgement, and release it; its subscriber is told',
+  'really stop a test device, by a stop order and by an emergency stop, and release it; its subscriber is told',
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);

@@ -73,6 +73,11 @@ export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChan
   }
   for (const name of ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'] as const)
     add(name, now[name], change[name]);
+  add('reportDay', String(now.reportDay), change.reportDay?.toString());
+  for (const [name, days] of Object.entries(change.drillDays ?? {})) {
+    const known = now.drillDays.find(({ drill }) => drill === name);
+    add(`drillDays: ${name}`, known === undefined ? null : String(known.days), String(days));
+  }
   for (const [orders, { signatures, roles }] of Object.entries(approvals ?? {}) as [string, Approval][]) {
     const known = now.approvals.find((approval) => approval.orders === orders);
     const from = known === undefined ? '1' : signaturesText(known.signatures, known.roles);

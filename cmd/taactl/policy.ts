@@ -3,6 +3,7 @@
 import type { PolicyChange } from '../../src/authority/policy.js';
 import { durNs } from '../../src/time/types.js';
 import type { CborObject } from '../../src/base/cbor.js';
+import { DRILL_DAYS, drills } from '../../src/register/drills.js';
 import { jsonOf } from './answers.js';
 import { auditFields } from './client-list.js';
 import { peopleOf, warnWithoutSpare } from './approvers.js';
@@ -43,6 +44,7 @@ const show = command(
           ...(value.reportDay === 0
             ? []
             : [['monthly reports', `on day ${value.reportDay} of the next month`] as const]),
+          ...value.drillDays.map(({ drill, days }) => [`drill ${drill}`, `every ${days} days`] as const),
         ]),
       );
     }),
@@ -112,7 +114,8 @@ export async function policyIn(file: string): Promise<CborObject> {
     else if (texts.includes(key)) policy[key] = textOf(file, key, value);
     else if (key === 'approvals') policy[key] = approvalsIn(file, value);
     else if (key === 'reportDay') policy[key] = dayIn(file, value);
-    else throw unknownKey(file, key, ['audit', ...lengths, ...texts, 'approvals', 'reportDay']);
+    else if (key === 'drillDays') policy[key] = drillDaysIn(file, value);
+    else throw unknownKey(file, key, ['audit', ...lengths, ...texts, 'approvals', 'reportDay', 'drillDays']);
   }
   return policy;
 }
@@ -121,6 +124,21 @@ export async function policyIn(file: string): Promise<CborObject> {
 function dayIn(file: string, value: unknown): number {
   if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 28) return value;
   throw usageError(`${file}: reportDay is the day of the next month on which reports are made, 1 to 28`);
+}
+
+/** @throws CliError usage */
+function drillDaysIn(file: string, value: unknown): CborObject {
+  if (typeof value !== 'object' || value === null)
+    throw usageError(`${file}: drillDays: write restore: 92 below it`);
+  const { least, most } = DRILL_DAYS;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, days]: [string, unknown]) => {
+      if (!drills.some((drill) => drill === name)) throw unknownKey(file, `drillDays.${name}`, drills);
+      if (typeof days === 'number' && Number.isInteger(days) && days >= least && days <= most)
+        return [name, days];
+      throw usageError(`${file}: drillDays.${name} is a number of days without a unit, ${least} to ${most}`);
+    }),
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Entries of the register as a node gives them: as the pure functions of src/register know them, with their texts. */
 
+import { drillDaysIn, type DrillDays } from '../../src/register/drills.js';
 import type { Entry } from '../../src/register/entry.js';
 import { readers } from '../../src/register/entry.js';
 import { entryKindNames } from '../../src/register/kinds.js';
@@ -71,6 +72,9 @@ export async function entriesOf({ connection }: Connected): Promise<readonly Kno
 /** Of the node that is asked first. */
 export const entriesIn = async (connection: Connected['connection']): Promise<readonly KnownEntry[]> =>
   (await connection.call('ListEntries', {})).value.entries.map(known);
+
+export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
+  drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
 
 /** @throws CliError */
 export async function entryNumbered(connected: Connected, number: number): Promise<KnownEntry> {

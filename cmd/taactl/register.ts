@@ -5,6 +5,7 @@
 import type { Order } from '../../src/authority/orders/index.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { dayText } from '../../src/files/written-day.js';
+import type { DrillDays } from '../../src/register/drills.js';
 import { ELSEWHERE, outcomes } from '../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../src/register/kinds.js';
 import { kindNamed, NOT_BY_HAND } from '../../src/register/entry-list.js';
@@ -26,7 +27,7 @@ import { incidentCommand } from './incident.js';
 import { submitOrder } from './orders.js';
 import { command, flag, group, needed, optional, reason } from './options.js';
 import { usageError } from './outcome.js';
-import { entriesOf, entryNumbered, today, type KnownEntry } from './register-entries.js';
+import { drillDaysAt, entriesOf, entryNumbered, today, type KnownEntry } from './register-entries.js';
 import { importCommand } from './register-import.js';
 import { numbersIn } from './register-steps.js';
 import { print, withConnection, type Connected } from './settings.js';
@@ -82,14 +83,14 @@ const kinds = command(
 
 const day = (value: number | null): string => (value === null ? '-' : dayText(value));
 
-const documentOf = (entry: KnownEntry) => {
+const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
   const instant = (value: bigint | null): string | null => (value === null ? null : utc(taiNs(value)));
   const dated = (value: number | null): string | null => (value === null ? null : dayText(value));
   return {
     number: entry.number,
     kind: entry.kind,
     title: entry.title,
-    standing: standingOf(entry, today()),
+    standing: standingOf(entry, today(), drillDays),
     lacks: [...lacksOf(entry)],
     stage: entry.stage,
     of: entry.of,
@@ -97,7 +98,7 @@ const documentOf = (entry: KnownEntry) => {
     subscribers: [...entry.subscribers],
     responsible: responsibleFor(entry),
     from: dated(entry.from),
-    until: dated(lastDay(entry)),
+    until: dated(lastDay(entry, drillDays)),
     due: dated(entry.due),
     since: instant(entry.since),
     expected: instant(entry.expected),
@@ -138,10 +139,11 @@ const list = command(
           (kind === null || entry.kind === kind) &&
           (flags.site === undefined || entry.sites.includes(flags.site)),
       );
+      const drillDays = await drillDaysAt(connected);
       const urgency = ['expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
-      const rank = (entry: KnownEntry): number => urgency.indexOf(standingOf(entry, today()));
+      const rank = (entry: KnownEntry): number => urgency.indexOf(standingOf(entry, today(), drillDays));
       const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
-      print(session, flags, { entries: sorted.map(documentOf) }, () =>
+      print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
         renderTable<KnownEntry>(
           [
             { title: 'no.', value: (entry) => String(entry.number), right: true },
@@ -149,10 +151,10 @@ const list = command(
             { title: 'title', value: titleOf },
             { title: 'site', value: ({ sites }) => sites.join(', ') || '-' },
             { title: 'responsible', value: (entry) => responsibleFor(entry) ?? '-' },
-            { title: 'valid until', value: (entry) => day(lastDay(entry)) },
+            { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
             { title: 'due', value: ({ due }) => day(due) },
             { title: 'stage', value: ({ stage }) => stage },
-            { title: 'standing', value: (entry) => standingText(entry) },
+            { title: 'standing', value: (entry) => standingText(entry, drillDays) },
           ],
           sorted,
         ),
@@ -160,8 +162,8 @@ const list = command(
     }),
 );
 
-function standingText(entry: KnownEntry): string {
-  const standing = standingOf(entry, today());
+function standingText(entry: KnownEntry, drillDays: DrillDays): string {
+  const standing = standingOf(entry, today(), drillDays);
   const lacks = lacksOf(entry);
   return lacks.length === 0 || standing === 'closed' ? standing : `${standing}: no ${lacks.join(', no ')}`;
 }
@@ -175,15 +177,18 @@ const show = command(
       const entry = await entryNumbered(connected, flags.number);
       const { stepsOf } = await import('./register-steps.js');
       const steps = await stepsOf(connected.connection, entry);
-      const document = documentOf(entry);
+      const drillDays = await drillDaysAt(connected);
+      const document = documentOf(entry, drillDays);
       const { documents, ...fields } = document;
       print(session, flags, { ...document, steps: steps.map((step) => ({ ...step })) }, () =>
         [
           renderFields([
-            ...Object.entries({ ...fields, standing: standingText(entry) }).flatMap(([name, value]) => {
-              const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
-              return text === '' || ['texts', 'lacks'].includes(name) ? [] : [[name, text] as const];
-            }),
+            ...Object.entries({ ...fields, standing: standingText(entry, drillDays) }).flatMap(
+              ([name, value]) => {
+                const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
+                return text === '' || ['texts', 'lacks'].includes(name) ? [] : [[name, text] as const];
+              },
+            ),
             ...documents.map(
               ({ hash, name, erased }) =>
                 ['document', `${name || '-'}  ${erased ? 'erased' : hash}`] as const,

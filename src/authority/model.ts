@@ -3,6 +3,7 @@
  * function of the log; nothing is a node's own opinion or configuration.
  */
 
+import type { DrillDays } from '../register/drills.js';
 import type { PersonRole } from '../verify/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
 import type { ConfirmedBy } from '../verify/confirmation.js';
@@ -69,6 +70,8 @@ export interface ClusterPolicy extends PolicyTerms {
   /** How long before it begins an interruption of the service, and its end, is announced. See `noticePeriods`. */
   readonly suspensionNotice?: DurNs;
   readonly terminationNotice?: DurNs;
+  /** From state machine version 6 on: after how many days each drill is due again. */
+  readonly drillDays?: DrillDays;
 }
 
 /**

@@ -8,6 +8,7 @@ import { CborError, type CborMap, type CborObject } from '../base/cbor.js';
 import { asOneOf, parse, readMap, type CborReader } from '../base/cbor-reader.js';
 import { isOid } from '../base/der.js';
 import { taaOids } from '../base/oids.js';
+import { DRILL_DAYS, drills, type DrillDays } from '../register/drills.js';
 import { AuthorityError } from './errors.js';
 import { personRoles } from '../verify/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from './model.js';
@@ -48,9 +49,11 @@ export interface PolicyChange {
   readonly reportDay?: number;
   readonly suspensionNotice?: DurNs;
   readonly terminationNotice?: DurNs;
+  /** A drill that is absent stays as it is. */
+  readonly drillDays?: DrillDays;
 }
 
-const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice'] as const;
+const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice', 'drillDays'] as const;
 
 /** A part that only state machine version 6 knows; undefined if there is none. */
 export const partSince6 = (policy: PolicyChange | ClusterPolicy): (typeof since6)[number] | undefined =>
@@ -113,6 +116,9 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
     ...dayIf(change.reportDay ?? policy.reportDay),
     ...noticesIn(policy),
     ...noticesIn(change),
+    ...(change.drillDays === undefined && policy.drillDays === undefined
+      ? {}
+      : { drillDays: { ...policy.drillDays, ...change.drillDays } }),
   };
 }
 
@@ -153,6 +159,7 @@ export function readChange(reader: CborReader): PolicyChange {
     ...dayIf(reader.optionalUint('reportDay', LAST_REPORT_DAY)),
     ...lengthIf(reader, 'suspensionNotice'),
     ...lengthIf(reader, 'terminationNotice'),
+    ...(reader.has('drillDays') ? { drillDays: reader.map('drillDays', readDrillDays) } : {}),
   };
   if (change.reportDay === 0) throw new CborError('outOfRange', 'reportDay', 'days begin with 1');
   requireOid('policyOid', change.policyOid, false);
@@ -199,6 +206,7 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
     ...(approvals === undefined ? {} : { approvals }),
     ...dayIf(reportDay),
     ...noticesIn(change),
+    ...(change.drillDays === undefined ? {} : { drillDays: change.drillDays }),
   };
 }
 
@@ -224,7 +232,18 @@ export function encodeChange(change: PolicyChange): CborObject {
     reportDay: change.reportDay,
     suspensionNotice: change.suspensionNotice,
     terminationNotice: change.terminationNotice,
+    drillDays: change.drillDays && { ...change.drillDays },
   };
+}
+
+function readDrillDays(reader: CborReader): DrillDays {
+  const { least, most } = DRILL_DAYS;
+  const named = drills
+    .filter((drill) => reader.has(drill))
+    .map((drill) => [drill, reader.uint(drill)] as const);
+  if (named.some(([, days]) => days < least || days > most))
+    throw new CborError('outOfRange', 'drillDays', `a drill is due again after ${least} to ${most} days`);
+  return Object.fromEntries(named);
 }
 
 const approvalsBody = ({ permits, routine }: Approvals): CborObject => ({

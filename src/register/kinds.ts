@@ -34,7 +34,7 @@ export interface EntryKindInfo {
   readonly tells: readonly Told[];
   /** Who may read its documents, unless it says otherwise. */
   readonly readers: Readers;
-  /** The criteria ask for one at all times. Otherwise only when there is cause for it. */
+  /** The criteria ask for one at all times. Otherwise only when there is cause for it, or the policy asks for the drill. */
   readonly needed: boolean;
   /** Rows of the accreditation criteria; H: the obligation in a heading. */
   readonly rows: readonly string[];
@@ -170,6 +170,9 @@ const kinds = {
   'drill-site-loss': work('Drill: loss of a site', '訓練：拠点の喪失', ['O3.6', 'O8.3', 'S4'], {}),
   'drill-restore': work('Drill: restore from a backup', '訓練：バックアップからの復旧', ['O3.6', 'O8.2'], {}),
   'drill-stop': work('Drill: stop of a device', '訓練：配信先機器の停止', ['T3', 'O8 H'], {}),
+  'drill-leap-second': work('Drill: a leap second in a laboratory', '訓練：試験環境でのうるう秒', ['O9'], {
+    needed: false,
+  }),
   'software-change': work('Change of software', 'ソフトウェアの変更', ['S1', 'S3.1', 'S3.2'], {
     stages: { proposed: 'atOnce', tested: 'routine', installed: 'permits' },
     needed: false,

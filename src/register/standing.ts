@@ -1,5 +1,6 @@
 /** What an entry lacks, and whether its time has come. Pure: lists, alarms and the table of the criteria say the same. */
 
+import { drillDaysOf, type DrillDays } from './drills.js';
 import type { Day, Entry } from './entry.js';
 import { entryKinds, type Demand } from './kinds.js';
 
@@ -10,8 +11,10 @@ export type Standing = (typeof standings)[number];
 /** How long before its day an entry is shown as due soon. */
 export const SOON = 30;
 
-/** The last day on which it is valid; null while nothing ends it. */
-export function lastDay({ kind, from, until }: Entry): Day | null {
+/** The last day on which it is valid; null while nothing ends it. No entry of a drill can outlast what the policy says. */
+export function lastDay({ kind, from, until }: Entry, drillDays: DrillDays = {}): Day | null {
+  const ordered = drillDaysOf(kind, drillDays);
+  if (ordered !== undefined && from !== null) return Math.min(from + ordered, until ?? Infinity);
   const { days } = entryKinds[kind];
   return until ?? (from === null || days === null ? null : from + days);
 }
@@ -23,9 +26,9 @@ export function lacksOf(entry: Entry): readonly Demand[] {
   );
 }
 
-export function standingOf(entry: Entry, today: Day): Standing {
+export function standingOf(entry: Entry, today: Day, drillDays: DrillDays = {}): Standing {
   if (entry.closed !== null) return 'closed';
-  const last = lastDay(entry);
+  const last = lastDay(entry, drillDays);
   if (last !== null && last < today) return 'expired';
   if (entry.due !== null && entry.due < today) return 'overdue';
   if (lacksOf(entry).length > 0) return 'incomplete';

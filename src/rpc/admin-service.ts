@@ -184,6 +184,7 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
     }),
   ),
   reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
+  drillDays: Object.entries(policy.drillDays ?? {}).map(([drill, days]) => ({ drill, days })),
 });
 
 export function clientToProto({ device, connected, lastAudit, policy }: ClientView): Client {

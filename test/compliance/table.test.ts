@@ -6,6 +6,7 @@ import { sha256 } from '../../src/base/crypto.js';
 import { schemeNames, schemes } from '../../src/compliance/core/schemes/index.js';
 import { colourAt, rowsOf } from '../../src/compliance/core/table.js';
 import { ComplianceWatch } from '../../src/host/compliance-watch.js';
+import type { DrillDays } from '../../src/register/drills.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../src/register/kinds.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { factsOf, MS, S } from '../authority/cluster.js';
@@ -174,6 +175,34 @@ test('a drill counts once it was held, for a year, unless it was closed as a mis
   }
   story.passDays(367);
   t.deepEqual([...seen, await story.colour('O8.3')], ['red', 'red', 'green', 'red']);
+});
+
+test('the policy says when a drill is due again, whatever its entry says, and whether that of a leap second is asked for', async (t) => {
+  const story = new Story();
+  const change = (drillDays: DrillDays) =>
+    story.order({
+      command: 'setClusterPolicy',
+      basedOn: story.cluster.authority.policy().version,
+      change: { audit: {}, drillDays },
+    });
+  const drill = async (id: string, title: string) =>
+    (await story.row(id)).findings.find(({ says }) => says.en.startsWith(`Drill: ${title}`))?.colour;
+  for (const kind of ['drill-site-loss', 'drill-restore'] as const)
+    story.stage(story.open(kind, { until: story.today + 300 }), 'held');
+  change({ 'site-loss': 92 });
+  t.is(await drill('O9', 'a leap second'), 'green');
+  change({ 'leap-second': 366 });
+  t.is(await drill('O9', 'a leap second'), 'red');
+  const seen = [];
+  for (const days of [61, 1, 30, 1]) {
+    story.passDays(days);
+    seen.push(await drill('O3.6', 'loss'));
+  }
+  t.deepEqual(seen, ['green', 'amber', 'amber', 'red']);
+  t.is(await drill('O3.6', 'restore'), 'green');
+  for (const restore of [30, 367]) t.throws(() => change({ restore }));
+  const order = { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, drillDays: {} } } as const;
+  t.false(new Story(5).cluster.order('ada', order).accepted);
 });
 
 const far = { offset: durNs(-900n * MS), uncertainty: durNs(200n * MS) };

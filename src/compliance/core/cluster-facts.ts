@@ -3,6 +3,7 @@
 import type { Authority } from '../../authority/api.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { hexOf } from '../../base/bytes.js';
+import type { DrillDays } from '../../register/drills.js';
 import type { Entry } from '../../register/entry.js';
 
 export interface ClusterFacts {
@@ -24,6 +25,7 @@ export interface ClusterFacts {
     readonly suspensionNotice: bigint;
     readonly terminationNotice: bigint;
     readonly reportDay: number;
+    readonly drillDays: DrillDays;
   };
   readonly people: readonly PersonFacts[];
   readonly devices: readonly DeviceFacts[];
@@ -89,6 +91,7 @@ export function factsOf(authority: Authority, laboratory: boolean): ClusterFacts
       suspensionNotice: suspension,
       terminationNotice: termination,
       reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
+      drillDays: policy.drillDays ?? {},
     },
     people: authority
       .people()

@@ -1,5 +1,6 @@
 /** What the register shows: papers that are in force, drills and audits that were held, and cases that nobody has left lying. */
 
+import { drillDaysOf } from '../../../register/drills.js';
 import { ELSEWHERE, EVERYBODY, readers } from '../../../register/entry.js';
 import { entryKinds, firstStage, stagesOf, type EntryKind } from '../../../register/kinds.js';
 import { lacksOf, lastDay, SOON } from '../../../register/standing.js';
@@ -29,6 +30,7 @@ const commands: Readonly<Partial<Record<EntryKind, readonly string[]>>> = {
   'drill-restore': ['taactl drill restore --from DIR'],
   'drill-stop': ['taactl drill stop DEVICE'],
   'drill-site-loss': ['taactl drill site-loss SITE'],
+  'drill-leap-second': ['taactl drill leap-second'],
 };
 
 function wantedOf({ facts }: Scene, kind: EntryKind): readonly Wanted[] {
@@ -62,7 +64,8 @@ function byWanted(
 /** @param stage that it must have reached; by default `held`, or the only one of a paper */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
   const entries = scene.facts.entries.filter((entry) => entry.kind === kind && counts(scene, entry));
-  if (!entryKinds[kind].needed) return openCases(scene, entries).map((found) => named(kind, null, found));
+  const isNeeded = entryKinds[kind].needed || drillDaysOf(kind, scene.facts.policy.drillDays) !== undefined;
+  if (!isNeeded) return openCases(scene, entries).map((found) => named(kind, null, found));
   const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
   const rank = ({ colour }: Finding): number => colours.indexOf(colour);
   const entriesFor = byWanted(entries, kind);
@@ -138,7 +141,7 @@ const mending = (entry: EntryFacts, options: string) => ({
 function judge(scene: Scene, entry: EntryFacts, stage: string): Finding {
   const today = Math.floor(scene.now / DAY);
   if (!hasReached(entry, stage)) return notYet(entry, stage, today);
-  const last = lastDay(entry);
+  const last = lastDay(entry, scene.facts.policy.drillDays);
   const date = dateOf((last ?? 0) * DAY);
   const renewal = isPaper(entry.kind)
     ? mending(entry, entry.kind === 'taa-policy' ? '--from DAY' : '--until DAY --file FILE')

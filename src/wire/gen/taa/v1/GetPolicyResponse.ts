@@ -2,6 +2,7 @@
 
 import type { AuditPolicy as _taa_v1_AuditPolicy, AuditPolicy__Output as _taa_v1_AuditPolicy__Output } from '../../taa/v1/AuditPolicy.js';
 import type { Approval as _taa_v1_Approval, Approval__Output as _taa_v1_Approval__Output } from '../../taa/v1/Approval.js';
+import type { DrillPeriod as _taa_v1_DrillPeriod, DrillPeriod__Output as _taa_v1_DrillPeriod__Output } from '../../taa/v1/DrillPeriod.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetPolicyResponse {
@@ -53,6 +54,10 @@ export interface GetPolicyResponse {
    * Day of the next month on which monthly reports are made, 1–28.
    */
   'reportDay'?: (number);
+  /**
+   * When drills are due again. One that is missing is after a year; that of a leap second is not asked for then.
+   */
+  'drillDays'?: (_taa_v1_DrillPeriod)[];
 }
 
 export interface GetPolicyResponse__Output {
@@ -104,4 +109,8 @@ export interface GetPolicyResponse__Output {
    * Day of the next month on which monthly reports are made, 1–28.
    */
   'reportDay': (number);
+  /**
+   * When drills are due again. One that is missing is after a year; that of a leap second is not asked for then.
+   */
+  'drillDays': (_taa_v1_DrillPeriod__Output)[];
 }
