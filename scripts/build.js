@@ -36,6 +36,18 @@ function copyFont() {
   copyFileSync(join(from, 'LICENSE_FONT'), join(to, 'BIZUDPGothic-LICENSE.txt'));
 }
 
+/** The console's pages are served as they are. Of uPlot, too, a release contains only what is copied here. */
+function copyPages() {
+  const from = join(root, 'src', 'console', 'browser');
+  const to = join(root, 'dist', 'src', 'console', 'browser');
+  for (const name of readdirSync(from))
+    if (/\.(html|css|svg)$/.test(name)) copyFileSync(join(from, name), join(to, name));
+  const uplot = join(root, 'node_modules', 'uplot');
+  copyFileSync(join(uplot, 'dist', 'uPlot.esm.js'), join(to, 'uplot.js'));
+  copyFileSync(join(uplot, 'dist', 'uPlot.min.css'), join(to, 'uplot.css'));
+  copyFileSync(join(uplot, 'LICENSE'), join(to, 'uplot-LICENSE.txt'));
+}
+
 /** Whether a package in the lock file is not installed, or in another version. */
 function installIsStale() {
   const marker = join(root, 'node_modules', '.package-lock.json');
@@ -72,9 +84,12 @@ export function build() {
   if (isUpToDate()) return;
   rmSync(built, { force: true });
   const begun = new Date();
-  run(process.execPath, [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', root]);
+  // What runs in a browser has other globals, and so a project of its own.
+  for (const project of [root, join(root, 'src', 'console', 'browser')])
+    run(process.execPath, [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', project]);
   makeProgramsExecutable();
   copyFont();
+  copyPages();
   writeFileSync(built, '');
   utimesSync(built, begun, begun);
 }

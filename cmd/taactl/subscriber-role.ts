@@ -16,11 +16,12 @@ const usable: Readonly<Record<string, readonly string[]>> = {
 /** @param words of the command, without its arguments @throws CliError denied */
 export function requireForSubscribers(words: readonly (string | number)[]): void {
   const [group = '', command = ''] = words.map(String);
+  if (group === 'console') return;
   if (Object.hasOwn(usable, group) && usable[group]?.includes(command)) return;
   const all = Object.entries(usable).map(([name, commands]) => `${name} ${commands.join('|')}`);
   throw new CliError(
     exitCodes.denied,
     'ROLE_NOT_ALLOWED',
-    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}`,
+    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}, console`,
   );
 }

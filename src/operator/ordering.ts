@@ -80,21 +80,40 @@ async function clusterTime(connection: Connection, now: bigint): Promise<bigint>
   );
 }
 
+/** An order with all that its signature covers. */
+export interface Prepared {
+  readonly order: Order;
+  readonly nonce: Uint8Array;
+  readonly statement: Uint8Array;
+}
+
+/** Nothing is signed yet, so a person can look at it first. */
+export async function statementFor(connection: Connection, order: Order): Promise<Prepared> {
+  const nonce = new Uint8Array(randomBytes(16));
+  const now = taiFromDate(Date.now());
+  const expires = expiryOf(now, await clusterTime(connection, now));
+  return { order, nonce, statement: statementOf({ cluster: connection.cluster, nonce, expires, order }) };
+}
+
+/** @throws RpcError like `submitSigned` */
+export const signAndSubmit = async (
+  connection: Connection,
+  person: Person,
+  order: Order,
+  details: Details | null = null,
+): Promise<Committed> => submitSigned(connection, person, await statementFor(connection, order), details);
+
 /**
  * Signs and submits. If an endpoint does not answer, the same signed order goes to the next one: its nonce makes it take
  * effect once.
  * @throws RpcError COMMAND_REFUSED with the state machine's reason, OUTCOME_UNKNOWN, UNREACHABLE …
  */
-export async function signAndSubmit(
+export async function submitSigned(
   connection: Connection,
   person: Person,
-  order: Order,
-  details: Details | null = null,
+  { order, nonce, statement }: Prepared,
+  details: Details | null,
 ): Promise<Committed> {
-  const nonce = new Uint8Array(randomBytes(16));
-  const now = taiFromDate(Date.now());
-  const expires = expiryOf(now, await clusterTime(connection, now));
-  const statement = statementOf({ cluster: connection.cluster, nonce, expires, order });
   const { value, node } = await connection
     .call(
       'SubmitCommand',

@@ -1,0 +1,32 @@
+/** The files of the pages. They are read once, so that no path of a request ever reaches the file system. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
+
+export interface Asset {
+  readonly type: string;
+  readonly bytes: Uint8Array;
+}
+
+const types = new Map([
+  ['.html', 'text/html; charset=utf-8'],
+  ['.js', 'text/javascript; charset=utf-8'],
+  ['.css', 'text/css; charset=utf-8'],
+  ['.svg', 'image/svg+xml'],
+]);
+
+/** By their paths in the address. */
+export function readAssets(): ReadonlyMap<string, Asset> {
+  const assets = new Map<string, Asset>();
+  for (const folder of ['browser', 'view'])
+    for (const name of readdirSync(join(import.meta.dirname, folder), {
+      recursive: true,
+      encoding: 'utf8',
+    })) {
+      const type = types.get(extname(name));
+      if (type === undefined) continue;
+      const bytes = readFileSync(join(import.meta.dirname, folder, name));
+      assets.set(name === 'index.html' ? '/' : `/${folder}/${name}`, { type, bytes });
+    }
+  return assets;
+}

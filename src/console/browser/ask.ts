@@ -1,0 +1,48 @@
+/** Questions to the console's server. */
+
+import { TOKEN_HEADER, type Failure, type Flat, type Route } from '../view/api.js';
+import { address } from '../view/html.js';
+
+class Failed extends Error {
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super(failure.message);
+    this.failure = failure;
+  }
+}
+
+export const failureOf = (error: unknown): Failure =>
+  error instanceof Failed ? error.failure : { kind: 'failed', code: 'INTERNAL', message: String(error) };
+
+/**
+ * Moves the token out of the address, where it would be seen and copied. Unlike a cookie, this storage belongs to one port and one tab.
+ * @returns whether there was one
+ */
+export function takeToken(): boolean {
+  const given = new URLSearchParams(location.hash.slice(1));
+  const token = location.hash.startsWith('#token=') ? given.get('token') : null;
+  if (token === null) return false;
+  sessionStorage.setItem('token', token);
+  history.replaceState(null, '', address(given.get('page') ?? ''));
+  return true;
+}
+
+export async function ask<Asked extends Flat, Answer>(
+  { name }: Route<Asked, Answer>,
+  asked: Asked,
+  signal: AbortSignal | null = null,
+): Promise<Answer> {
+  const response = await fetch(`/api/${name}`, {
+    method: 'POST',
+    headers: { [TOKEN_HEADER]: sessionStorage.getItem('token') ?? '', 'content-type': 'application/json' },
+    body: JSON.stringify(asked),
+    credentials: 'omit',
+    signal,
+  }).catch(() => {
+    throw new Failed({ kind: 'closed', code: 'CLOSED', message: '' });
+  });
+  const said = (await response.json()) as { readonly answer: Answer } | { readonly failure: Failure };
+  if ('failure' in said) throw new Failed(said.failure);
+  return said.answer;
+}

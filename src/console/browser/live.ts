@@ -1,0 +1,67 @@
+/** Keeps a page up to date, and says so when it is not. */
+
+import type { Failure } from '../view/api.js';
+import { labelOfMs, timeText } from '../view/format.js';
+import type { Child } from '../view/html.js';
+import type { Language } from '../view/language.js';
+import { failureBanner } from '../view/shell.js';
+import type { Live } from '../view/visit.js';
+import { failureOf } from './ask.js';
+import { places } from './places.js';
+import { render } from './render.js';
+
+const RETRY_MS = 3_000;
+
+export interface Loading<Value> {
+  readonly load: () => Promise<Value>;
+  readonly view: (value: Value) => Child;
+  readonly everyMs: number | null;
+  readonly language: Language;
+  /** The end of the visit. */
+  readonly signal: AbortSignal;
+}
+
+export function keepLive<Value>({ load, view, everyMs, language, signal }: Loading<Value>): Live {
+  let last: { readonly value: Value; readonly at: number } | null = null;
+  let round = 0;
+  let timer: number | undefined;
+
+  const redraw = (): void => {
+    if (last !== null && !signal.aborted) render(places.page, view(last.value));
+  };
+  const show = (failure: Failure | null): void => {
+    const asOf = last && timeText(labelOfMs(last.at));
+    render(places.trouble, failure && failureBanner(failure, language, asOf, refresh));
+    if (last === null) render(places.page, null);
+    places.page.classList.toggle('old', failure !== null);
+    places.main.ariaBusy = 'false';
+    const pause = failure?.kind === 'unreachable' ? RETRY_MS : everyMs;
+    const isOver = failure?.kind === 'closed' || failure?.kind === 'stranger';
+    // Whoever listens at the port of a closed console next is not to be sent anything.
+    if (pause !== null && !isOver) timer = setTimeout(whenSeen, pause);
+  };
+  const whenSeen = (): void => {
+    if (document.hidden) document.addEventListener('visibilitychange', refresh, { once: true, signal });
+    else refresh();
+  };
+  const refresh = (): void => {
+    clearTimeout(timer);
+    if (signal.aborted) return;
+    const mine = (round += 1);
+    const isWanted = (): boolean => mine === round && !signal.aborted;
+    load()
+      .then((value) => {
+        if (!isWanted()) return;
+        last = { value, at: Date.now() };
+        redraw();
+        show(null);
+      })
+      .catch((error: unknown) => {
+        if (isWanted()) show(failureOf(error));
+      });
+  };
+
+  document.addEventListener('colours', redraw, { signal });
+  refresh();
+  return { refresh, redraw };
+}

@@ -1,0 +1,106 @@
+/** The shell: language, colours, and which page the address names. */
+
+import { session as sessionRoute, type PageEntry, type Session } from '../view/api.js';
+import { h } from '../view/html.js';
+import { languages, type Language } from '../view/language.js';
+import { shellWords } from '../view/shell-words.js';
+import { failureBanner, masthead } from '../view/shell.js';
+import type { Visit } from '../view/visit.js';
+import { ask, failureOf, takeToken } from './ask.js';
+import { places } from './places.js';
+import { render } from './render.js';
+import { visitOf } from './visit.js';
+
+const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
+let session: Session | null = null;
+let visiting = new AbortController();
+
+function language(): Language {
+  const wishes = [localStorage.getItem('language'), ...navigator.languages.map((tag) => tag.slice(0, 2))];
+  return wishes.flatMap((wish) => languages.filter((known) => known === wish))[0] ?? 'en';
+}
+
+const isDark = (): boolean => (localStorage.getItem('dark') ?? String(systemIsDark.matches)) === 'true';
+
+function addressed(): { readonly entry: PageEntry | undefined; readonly params: Visit['params'] } {
+  const [, id, query] = /^#\/([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
+  const entry = session?.pages.find((each) => each.id === id) ?? session?.pages[0];
+  return { entry, params: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+function drawFrame(): void {
+  const { entry } = addressed();
+  document.documentElement.lang = language();
+  document.documentElement.classList.toggle('dark', isDark());
+  document.title = [entry?.title[language()], session?.cluster, 'TAA'].filter(Boolean).join(' · ');
+  render(
+    places.header,
+    masthead({
+      language: language(),
+      isDark: isDark(),
+      session,
+      page: entry?.id ?? '',
+      onLanguage: (chosen) => {
+        localStorage.setItem('language', chosen);
+        void arrive();
+      },
+      onDark: () => {
+        localStorage.setItem('dark', String(!isDark()));
+        recolour();
+      },
+      onSkip: () => places.main.focus(),
+    }),
+  );
+}
+
+function recolour(): void {
+  drawFrame();
+  document.dispatchEvent(new Event('colours'));
+}
+
+async function signIn(): Promise<Session> {
+  const answer = await ask(sessionRoute, {});
+  for (const { style } of answer.pages)
+    if (style !== undefined)
+      document.head.append(
+        Object.assign(document.createElement('link'), { rel: 'stylesheet', href: `/${style}` }),
+      );
+  return answer;
+}
+
+async function arrive(): Promise<void> {
+  visiting.abort();
+  const { signal } = (visiting = new AbortController());
+  if (takeToken()) session = null;
+  places.dialog.close();
+  places.main.ariaBusy = 'true';
+  places.page.classList.remove('old');
+  render(places.trouble, null);
+  render(places.page, h('p', { class: 'loading', key: 'loading' }, shellWords[language()].loading));
+  drawFrame();
+  try {
+    session ??= await signIn();
+    drawFrame();
+    const { entry, params } = addressed();
+    if (entry === undefined) return;
+    const { open } = (await import(`/${entry.module}`).catch(async (error: unknown) => {
+      // Tells a console that is closed from a page that is broken.
+      await ask(sessionRoute, {});
+      throw error;
+    })) as { readonly open: (visit: Visit) => void };
+    if (!signal.aborted) open(visitOf({ page: entry.id, params, language: language(), session, signal }));
+  } catch (error) {
+    if (signal.aborted) return;
+    render(places.page, null);
+    render(places.trouble, failureBanner(failureOf(error), language()));
+    places.main.ariaBusy = 'false';
+  }
+}
+
+systemIsDark.addEventListener('change', recolour);
+addEventListener('hashchange', () => {
+  places.main.focus({ preventScroll: true });
+  scrollTo(0, 0);
+  void arrive();
+});
+await arrive();

@@ -1,0 +1,66 @@
+/** An order from its question to its result. The dialog only proposes: the terminal decides. */
+
+import { h, type Child } from '../view/html.js';
+import type { Language } from '../view/language.js';
+import { banner, button, field, note } from '../view/parts.js';
+import { shellWords } from '../view/shell-words.js';
+import { failureBanner } from '../view/shell.js';
+import type { OrderDialog } from '../view/visit.js';
+import { failureOf } from './ask.js';
+import { places } from './places.js';
+import { render } from './render.js';
+
+/** Resolves when it is closed. */
+export function showOrder(order: OrderDialog, language: Language): Promise<void> {
+  const say = shellWords[language];
+  const { dialog } = places;
+  let isOpen = true;
+  const close = (text: string): Child => button(text, () => dialog.close());
+  const show = (content: Child, ...actions: readonly Child[]): void => {
+    if (!isOpen) return;
+    render(
+      dialog,
+      h(
+        'form',
+        { onSubmit: ({ reason = '' }) => void send(reason) },
+        h('h2', { id: 'dialog-title' }, order.title),
+        h('div', { 'aria-live': 'polite' }, content),
+        h('div', { class: 'actions' }, actions),
+      ),
+    );
+    dialog.querySelector<HTMLElement>('input, button')?.focus();
+  };
+  const send = async (reason: string): Promise<void> => {
+    show([banner('quiet', say.confirm, h('p', {}, say.confirmHow)), note(say.withdrawn)], close(say.cancel));
+    try {
+      const { leaf, missing } = await order.send(reason);
+      show(
+        missing === 0 ? banner('good', say.done(leaf)) : banner('warn', say.waits(leaf, missing)),
+        close(say.close),
+      );
+    } catch (error) {
+      const failure = failureOf(error);
+      // An order is never sent again by itself, whatever is said of other questions.
+      const kind = failure.kind === 'unreachable' ? 'failed' : failure.kind;
+      show(failureBanner({ ...failure, kind }, language), close(say.close));
+    }
+  };
+  show(
+    [
+      h('p', {}, order.explanation),
+      order.reason !== undefined && field(order.reason, { name: 'reason', required: true, maxlength: 256 }),
+      note(say.unsigned),
+    ],
+    close(say.cancel),
+    h('button', { type: 'submit', class: 'primary' }, order.action),
+  );
+  dialog.showModal();
+  return new Promise((resolve) => {
+    const closed = (): void => {
+      isOpen = false;
+      render(dialog, null);
+      resolve();
+    };
+    dialog.addEventListener('close', closed, { once: true });
+  });
+}

@@ -1,0 +1,166 @@
+/** Draws a plot with uPlot, and keeps it while the page around it is drawn again. */
+
+import { length } from '../view/format.js';
+import type { Ink, Plot } from '../view/plot.js';
+import UPlot from './uplot.js';
+
+const HEIGHT = 280;
+/** Up to so many, each value has a dot. */
+const MOST_DOTS = 90;
+
+interface Drawn {
+  plot: Plot;
+  readonly chart: UPlot;
+  /** A chart cannot change these. */
+  readonly shape: string;
+}
+
+const drawn = new Map<HTMLElement, Drawn>();
+
+/** Also tells of an element that has left the document. */
+const sizes = new ResizeObserver((entries) => {
+  for (const { target } of entries) {
+    const element = target as HTMLElement;
+    if (element.isConnected)
+      drawn.get(element)?.chart.setSize({ width: element.clientWidth, height: HEIGHT });
+    else forget(element);
+  }
+});
+
+function forget(element: HTMLElement): void {
+  drawn.get(element)?.chart.destroy();
+  drawn.delete(element);
+  sizes.unobserve(element);
+}
+
+export function drawPlot(element: HTMLElement, plot: Plot): void {
+  const inks = [...plot.bands, ...plot.lines].map(({ ink }) => ink);
+  const shape = `${inks.join()} ${colour('line')}`;
+  const data = [
+    plot.times,
+    ...plot.bands.flatMap(({ low, high }) => [high, low]),
+    ...plot.lines.map(({ values }) => values),
+  ] as unknown as UPlot.AlignedData;
+  const known = drawn.get(element);
+  if (known?.shape === shape) {
+    known.plot = plot;
+    known.chart.setData(data);
+    return;
+  }
+  forget(element);
+  const options = optionsOf(() => drawn.get(element)?.plot ?? plot, element);
+  drawn.set(element, { plot, shape, chart: new UPlot(options, data, element) });
+  sizes.observe(element);
+}
+
+/** As #rrggbb. */
+const colour = (name: Ink | 'line'): string =>
+  getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+
+function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
+  const axis = {
+    stroke: colour('muted'),
+    font: `12px ${getComputedStyle(element).fontFamily}`,
+    grid: { stroke: colour('line'), width: 1 },
+    ticks: { show: false },
+  };
+  return {
+    width: element.clientWidth,
+    height: HEIGHT,
+    ms: 1,
+    tzDate: (ms) => UPlot.tzDate(new Date(ms), 'Etc/UTC'),
+    legend: { show: false },
+    cursor: { y: false, points: { show: false }, drag: { x: true, setScale: false, dist: 6 } },
+    scales: {
+      x: { range: () => [now().period.from, now().period.to] },
+      y: { range: (_chart, low, high) => around(low, high) },
+    },
+    axes: [
+      { ...axis, space: 80, values: timeLabels },
+      { ...axis, size: 68, values: (_chart, ticks) => ticks.map(length) },
+    ],
+    ...seriesOf(now()),
+    hooks: {
+      draw: [(chart) => drawRules(chart, now())],
+      setSelect: [(chart) => zoom(chart, now())],
+      setCursor: [
+        ({ cursor: { idx } }) => (element.dataset['says'] = idx == null ? '' : now().describe(idx)),
+      ],
+    },
+  };
+}
+
+/** With zero in the middle, so that early and late look alike. */
+function around(low: number | null, high: number | null): [number, number] {
+  const most = 1.15 * Math.max(Math.abs(low ?? 0), Math.abs(high ?? 0)) || 1e6;
+  return [-most, most];
+}
+
+/** From which step between ticks on, the label, and a second line where year, month, day, hour, minute or second begins. */
+const timeLabels = [
+  [28 * 86_400_000, '{YYYY}-{MM}', null, null, null, null, null, null, 1],
+  [86_400_000, '{MM}-{DD}', '\n{YYYY}', null, null, null, null, null, 1],
+  [60_000, '{HH}:{mm}', '\n{YYYY}-{MM}-{DD}', null, '\n{MM}-{DD}', null, null, null, 1],
+  [1_000, '{HH}:{mm}:{ss}', '\n{YYYY}-{MM}-{DD}', null, '\n{MM}-{DD}', null, null, null, 1],
+  [1, '{ss}.{fff}', '\n{MM}-{DD} {HH}:{mm}', null, null, null, '\n{HH}:{mm}', null, 1],
+];
+
+function seriesOf({ bands, lines }: Plot): Pick<UPlot.Options, 'series' | 'bands'> {
+  const edge = (ink: Ink): UPlot.Series => ({
+    stroke: `${colour(ink)}66`,
+    width: 1,
+    points: { show: false },
+  });
+  const line = ({ ink, dots }: Plot['lines'][number]): UPlot.Series => ({
+    stroke: colour(ink),
+    width: dots ? 0 : 1.5,
+    points: {
+      size: dots ? 7 : 4,
+      fill: colour(ink),
+      show: (chart) => dots ?? chart.data[0].length <= MOST_DOTS,
+      // A value between two gaps has no line.
+      filter: (chart, index, isShown) => (isShown ? null : lonely(chart.data[index] ?? [])),
+    },
+  });
+  return {
+    series: [{}, ...bands.flatMap(({ ink }) => [edge(ink), edge(ink)]), ...lines.map(line)],
+    bands: bands.map(({ ink }, i) => ({ series: [2 * i + 1, 2 * i + 2], fill: `${colour(ink)}26` })),
+  };
+}
+
+const lonely = (values: ArrayLike<number | null | undefined>): number[] =>
+  Array.from(values).flatMap((value, i) =>
+    value != null && (values[i - 1] ?? values[i + 1]) == null ? [i] : [],
+  );
+
+function drawRules(chart: UPlot, { limits, marks }: Plot): void {
+  const { ctx, bbox } = chart;
+  const rule = (ink: Ink, x: number, y: number, toX: number, toY: number): void => {
+    ctx.strokeStyle = colour(ink);
+    ctx.beginPath();
+    ctx.moveTo(x, y);
+    ctx.lineTo(toX, toY);
+    ctx.stroke();
+  };
+  ctx.save();
+  ctx.beginPath();
+  ctx.rect(bbox.left, bbox.top, bbox.width, bbox.height);
+  ctx.clip();
+  ctx.lineWidth = devicePixelRatio;
+  ctx.setLineDash([5 * devicePixelRatio, 4 * devicePixelRatio]);
+  for (const { ink, ns } of limits)
+    for (const y of [ns, -ns].map((value) => chart.valToPos(value, 'y', true)))
+      rule(ink, bbox.left, y, bbox.left + bbox.width, y);
+  for (const { ink, at } of marks) {
+    const x = chart.valToPos(at, 'x', true);
+    rule(ink, x, bbox.top, x, bbox.top + bbox.height);
+  }
+  ctx.restore();
+}
+
+function zoom(chart: UPlot, { onZoom }: Plot): void {
+  const { left, width } = chart.select;
+  if (width === 0) return;
+  chart.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
+  onZoom({ from: chart.posToVal(left, 'x'), to: chart.posToVal(left + width, 'x') });
+}

@@ -1,0 +1,87 @@
+/** Brings the document into line with a view. Elements are kept where they can be, and with them focus, selection and what is typed. */
+
+import { flat, type Attributes, type Child, type Tag } from '../view/html.js';
+import { drawPlot } from './plot.js';
+
+const SVG = 'http://www.w3.org/2000/svg';
+const notAttributes = ['key', 'onClick', 'onInput', 'onSubmit', 'plot'];
+
+/** What each element was last made from. */
+const madeFrom = new WeakMap<Node, Tag>();
+
+export function render(parent: Element, view: Child): void {
+  const unused = new Map<string, ChildNode[]>();
+  for (const node of [...parent.childNodes].reverse()) {
+    const kind = kindOf(madeFrom.get(node) ?? '');
+    const same = unused.get(kind);
+    if (same === undefined) unused.set(kind, [node]);
+    else same.push(node);
+  }
+  const pairs = flat(view).map((wanted) => [wanted, unused.get(kindOf(wanted))?.pop()] as const);
+  // First, so that those that stay need not be moved: moving an element takes the focus from it.
+  for (const node of [...unused.values()].flat()) node.remove();
+  let next = parent.firstChild;
+  for (const [wanted, found] of pairs) {
+    const node = found ?? create(parent, wanted);
+    if (node === next) next = node.nextSibling;
+    else parent.insertBefore(node, next);
+    if (typeof wanted !== 'string') update(node as Element, wanted);
+    else if (node.nodeValue !== wanted) node.nodeValue = wanted;
+  }
+}
+
+const kindOf = (child: Tag | string): string =>
+  typeof child === 'string'
+    ? ''
+    : `${child.name} ${child.attributes.key ?? ''} ${'plot' in child.attributes}`;
+
+function create(parent: Element, wanted: Tag | string): ChildNode {
+  if (typeof wanted === 'string') return document.createTextNode('');
+  const isSvg = wanted.name === 'svg' || parent.namespaceURI === SVG;
+  return isSvg ? document.createElementNS(SVG, wanted.name) : document.createElement(wanted.name);
+}
+
+function update(element: Element, wanted: Tag): void {
+  const before: Attributes = madeFrom.get(element)?.attributes ?? {};
+  const { attributes } = wanted;
+  madeFrom.set(element, wanted);
+  for (const name of Object.keys({ ...before, ...attributes }))
+    if (before[name] !== attributes[name] && !notAttributes.includes(name))
+      set(element, name, attributes[name]);
+  if (attributes.plot === undefined) render(element, wanted.children);
+  else drawPlot(element as HTMLElement, attributes.plot);
+}
+
+function set(element: Element, name: string, value: Attributes[string]): void {
+  const text =
+    typeof value === 'string' || typeof value === 'number' ? String(value) : value === true ? '' : null;
+  if (text === null) element.removeAttribute(name);
+  else element.setAttribute(name, text);
+  // Once somebody has touched a field, its attributes no longer say what it shows.
+  if (element instanceof HTMLInputElement && name === 'value' && element.value !== text)
+    element.value = text ?? '';
+  if (element instanceof HTMLInputElement && name === 'checked') element.checked = text !== null;
+  if (element instanceof HTMLOptionElement && name === 'selected') element.selected = text !== null;
+}
+
+/** The innermost element around the target of an event that has this handler. */
+function handlerOf<Name extends 'onClick' | 'onInput' | 'onSubmit'>(event: Event, name: Name) {
+  return event
+    .composedPath()
+    .map((target) => madeFrom.get(target as Node)?.attributes[name])
+    .find((handler) => handler !== undefined);
+}
+
+document.addEventListener('click', (event) => handlerOf(event, 'onClick')?.());
+document.addEventListener('input', (event) => {
+  const { type, checked, value } = event.target as HTMLInputElement;
+  handlerOf(event, 'onInput')?.(type === 'checkbox' ? String(checked) : value);
+});
+document.addEventListener('submit', (event) => {
+  event.preventDefault();
+  const values = [...new FormData(event.target as HTMLFormElement)];
+  handlerOf(
+    event,
+    'onSubmit',
+  )?.(Object.fromEntries(values.map(([name, value]) => [name, typeof value === 'string' ? value : ''])));
+});

@@ -1,0 +1,82 @@
+/** A visit to a page, in a browser. */
+
+import type { EncodedFile, Session } from '../view/api.js';
+import { address, h, type Child } from '../view/html.js';
+import type { Language } from '../view/language.js';
+import { shellWords } from '../view/shell-words.js';
+import { failureBanner } from '../view/shell.js';
+import type { Visit } from '../view/visit.js';
+import { ask, failureOf } from './ask.js';
+import { keepLive } from './live.js';
+import { showOrder } from './order-dialog.js';
+import { places } from './places.js';
+import { render } from './render.js';
+
+const TOAST_MS = 10_000;
+
+export interface Arrival {
+  readonly page: string;
+  readonly params: Visit['params'];
+  readonly language: Language;
+  readonly session: Session;
+  /** Ends it. */
+  readonly signal: AbortSignal;
+}
+
+export function visitOf({ page, params, language, session, signal }: Arrival): Visit {
+  /** While a dialog sends its order: closing the dialog takes the question off the terminal. */
+  let ofOrder: AbortSignal | null = null;
+  const attempt = (work: Promise<unknown>): void => {
+    work.catch((error: unknown) => {
+      if (!signal.aborted) toast(failureBanner(failureOf(error), language));
+    });
+  };
+  const announce = (text: Child): void => toast(h('p', { class: 'said' }, text));
+  return {
+    language,
+    session,
+    params,
+    attempt,
+    announce,
+    ask: (route, asked) => ask(route, asked, ofOrder ?? signal),
+    live: (load, view, everyMs) => keepLive({ load, view, everyMs, language, signal }),
+    save: (route, asked) =>
+      attempt(
+        ask(route, asked).then((file) => {
+          download(file);
+          announce(shellWords[language].saved(file.name));
+        }),
+      ),
+    order: async (dialog) => {
+      const closed = new AbortController();
+      const send = (reason: string) => {
+        ofOrder = closed.signal;
+        try {
+          return dialog.send(reason);
+        } finally {
+          ofOrder = null;
+        }
+      };
+      await showOrder({ ...dialog, send }, language);
+      closed.abort();
+    },
+    go: (to, withParams) => location.assign(address(to, withParams)),
+    remember: (newParams) => history.replaceState(null, '', address(page, newParams)),
+  };
+}
+
+let toastTimer: number | undefined;
+
+function toast(content: Child): void {
+  render(places.toast, content);
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => render(places.toast, null), TOAST_MS);
+}
+
+/** Always as a download: a report that is HTML must not run as a page of the console. */
+function download({ name, base64 }: EncodedFile): void {
+  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), TOAST_MS);
+}

@@ -1,0 +1,43 @@
+/** Opens the console in a browser. Every user of the machine can read a command line, so the address travels in a file. */
+
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Null on a machine without a screen. */
+function browserOf(environment: Environment): string | null {
+  if (environment['BROWSER']) return environment['BROWSER'];
+  if (process.platform === 'darwin') return 'open';
+  return environment['DISPLAY'] || environment['WAYLAND_DISPLAY'] ? 'xdg-open' : null;
+}
+
+/**
+ * @param address of the console: nothing in it needs escaping
+ * @param onFailure is told why no browser was started
+ * @returns what removes the file; it may be called more than once
+ */
+export function openInBrowser(
+  address: string,
+  environment: Environment,
+  onFailure: (why: string) => void,
+): () => void {
+  const browser = browserOf(environment);
+  if (browser === null) return () => undefined;
+  const file = join(tmpdir(), `taactl-console-${randomUUID()}.html`);
+  const page = `<!doctype html><title>TAA</title><meta http-equiv="refresh" content="0;url=${address}">\n`;
+  try {
+    writeFileSync(file, page, { mode: 0o600, flag: 'wx' });
+  } catch (error) {
+    onFailure((error as Error).message);
+    return () => undefined;
+  }
+  // In a group of its own: Ctrl-C is for the console, not for the person's other tabs.
+  spawn(browser, [file], { stdio: 'ignore', detached: true })
+    .on('error', ({ message }) => onFailure(message))
+    .unref();
+  return () => rmSync(file, { force: true });
+}

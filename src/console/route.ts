@@ -1,0 +1,99 @@
+/** The server's side of a page: what it answers, serves and orders. */
+
+import type { Order } from '../authority/orders/index.js';
+import type { Connection } from '../operator/connection.js';
+import type { Credentials } from '../operator/credentials.js';
+import type { Details } from '../operator/ordering.js';
+import type { Role } from '../verify/identity.js';
+import type { EncodedFile, Flat, Ordered, PageEntry, Route } from './view/api.js';
+
+/** The cluster, as the person reaches it. The console has no other way in. */
+export interface Reach {
+  readonly connection: Connection;
+  readonly credentials: Credentials;
+}
+
+/** Why a question is not answered, in one sentence with the remedy. */
+export class Refusal extends Error {
+  override readonly name = 'Refusal';
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** What a browser sent. Each method throws a Refusal if the field is not of its type. */
+export class Given<Asked extends Flat> {
+  readonly #fields: ReadonlyMap<string, unknown>;
+
+  constructor(fields: object) {
+    this.#fields = new Map(Object.entries(fields));
+  }
+
+  text(name: keyof Asked & string): string {
+    const value = this.#fields.get(name);
+    if (typeof value === 'string') return value;
+    throw new Refusal('MALFORMED_MESSAGE', `${name} is a text`);
+  }
+
+  number(name: keyof Asked & string): number {
+    const value = this.#fields.get(name);
+    if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
+    throw new Refusal('MALFORMED_MESSAGE', `${name} is a whole number from 0 on`);
+  }
+
+  flag(name: keyof Asked & string): boolean {
+    const value = this.#fields.get(name);
+    if (typeof value === 'boolean') return value;
+    throw new Refusal('MALFORMED_MESSAGE', `${name} is true or false`);
+  }
+}
+
+export interface Proposal {
+  readonly order: Order;
+  readonly details?: Details;
+  /** Shown in the terminal beside what is signed: the name behind an id, a consequence. */
+  readonly notes?: readonly (readonly [name: string, value: string])[];
+}
+
+export interface Handler {
+  readonly name: string;
+  /** @param propose the only way to a signature */
+  readonly handle: (
+    fields: object,
+    reach: Reach,
+    propose: (proposal: Proposal) => Promise<Ordered>,
+  ) => Promise<unknown>;
+}
+
+export interface ConsolePage extends PageEntry {
+  /** Only for what is of no use to a role: rights are the cluster's to check. */
+  readonly isFor?: (role: Role) => boolean;
+  readonly routes: readonly Handler[];
+}
+
+type Work<Asked extends Flat, Result> = (asked: Given<Asked>, reach: Reach) => Result | Promise<Result>;
+
+export const answering = <Asked extends Flat, Answer>(
+  { name }: Route<Asked, Answer>,
+  answer: Work<Asked, NoInfer<Answer>>,
+): Handler => ({ name, handle: async (fields, reach) => answer(new Given(fields), reach) });
+
+export const serving = <Asked extends Flat>(
+  route: Route<Asked, EncodedFile>,
+  file: Work<Asked, { readonly name: string; readonly bytes: Uint8Array }>,
+): Handler =>
+  answering(route, async (asked, reach) => {
+    const { name, bytes } = await file(asked, reach);
+    return { name, base64: Buffer.from(bytes).toString('base64') };
+  });
+
+export const ordering = <Asked extends Flat>(
+  { name }: Route<Asked, Ordered>,
+  proposal: Work<Asked, Proposal>,
+): Handler => ({
+  name,
+  handle: async (fields, reach, propose) => propose(await proposal(new Given(fields), reach)),
+});

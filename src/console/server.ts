@@ -1,0 +1,138 @@
+/** The console's server: pages on loopback, answered with one person's connection to the cluster. */
+
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { mayOrder, orderNames } from '../authority/orders/index.js';
+import { readAssets, type Asset } from './assets.js';
+import { failureOf } from './failure.js';
+import { isForUs, isOurPage, securityHeaders } from './guard.js';
+import { answering, Refusal, type ConsolePage, type Handler, type Reach } from './route.js';
+import { signIfConfirmed, type Terminal } from './signing.js';
+import { session, type Failure } from './view/api.js';
+
+/** Of a question. Unit: bytes. */
+const MOST_ASKED = 64 * 1024;
+
+export interface ConsoleOptions {
+  readonly reach: Reach;
+  readonly terminal: Terminal;
+  /** In the order of the navigation. */
+  readonly pages: readonly ConsolePage[];
+  /** 0: any that is free. */
+  readonly port: number;
+}
+
+export interface RunningConsole {
+  /** With the token in its fragment, which a browser sends to nobody. Whoever has it reads what the person may read. */
+  readonly address: string;
+  /** Resolves when a page has shown the token for the first time. */
+  readonly visited: Promise<void>;
+  /** Ends every connection, and withdraws a question in the terminal. The connection to the cluster is the caller's. */
+  close(): Promise<void>;
+}
+
+/** @throws Refusal if the port cannot be had */
+export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
+  const assets = readAssets();
+  const server = createServer({ requestTimeout: 30_000, headersTimeout: 10_000 });
+  await once(server.listen(options.port, '127.0.0.1'), 'listening').catch((error: unknown) => {
+    throw new Refusal(
+      'PORT_UNUSABLE',
+      `the console cannot listen on port ${options.port} (${failureOf(error).code}); choose another one`,
+    );
+  });
+  // As a browser writes it: without the port, if that is 80.
+  const { host } = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const token = randomBytes(32).toString('base64url');
+  const handlers = handlersOf(options);
+  const visited = new Promise<void>((onVisit) => {
+    const site = { ...options, host, token, assets, handlers, onVisit };
+    server.on('request', (request, response) => void respond(site, request, response));
+  });
+  return {
+    address: `http://${host}/#token=${token}`,
+    visited,
+    close: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        server.closeAllConnections();
+      }),
+  };
+}
+
+/** By their paths. */
+function handlersOf({ pages, reach }: ConsoleOptions): ReadonlyMap<string, Handler> {
+  const { role, name, clusterId } = reach.credentials.identity;
+  const shown = pages.filter(({ isFor }) => isFor?.(role) ?? true);
+  const ofSession = answering(session, () => ({
+    person: name,
+    role,
+    cluster: clusterId,
+    mayOrder: orderNames.filter((order) => mayOrder(role, order)),
+    pages: shown.map(({ routes: _routes, isFor: _isFor, ...entry }) => entry),
+  }));
+  const all = [ofSession, ...shown.flatMap(({ routes }) => routes)];
+  return new Map(all.map((handler) => [`/api/${handler.name}`, handler]));
+}
+
+interface Site extends ConsoleOptions {
+  readonly host: string;
+  readonly token: string;
+  readonly assets: ReadonlyMap<string, Asset>;
+  readonly handlers: ReadonlyMap<string, Handler>;
+  readonly onVisit: () => void;
+}
+
+const stranger: Failure = { kind: 'stranger', code: 'UNAUTHENTICATED', message: '' };
+const unknown: Failure = { kind: 'failed', code: 'NOT_FOUND', message: 'the console has no such page' };
+
+async function respond(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const { method, headers, url = '' } = request;
+  const send = (status: number, { type, bytes }: Asset): void => {
+    response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
+    response.end(bytes);
+  };
+  if (!isForUs(headers, site.host)) return send(403, json({ failure: stranger }));
+  const asset = method === 'GET' ? site.assets.get(url) : undefined;
+  if (asset !== undefined) return send(200, asset);
+  if (method !== 'POST') return send(404, json({ failure: unknown }));
+  if (!isOurPage(headers, site.host, site.token)) return send(403, json({ failure: stranger }));
+  site.onVisit();
+  const handler = site.handlers.get(url);
+  if (handler === undefined) return send(404, json({ failure: unknown }));
+  const gone = new AbortController();
+  response.once('close', () => gone.abort());
+  try {
+    const answer = await handler.handle(await fieldsOf(request), site.reach, (proposal) =>
+      signIfConfirmed(site.reach, site.terminal, proposal, gone.signal),
+    );
+    send(200, json({ answer: answer ?? null }));
+  } catch (error) {
+    // The console has answered, even if the cluster has not.
+    send(200, json({ failure: failureOf(error) }));
+  }
+}
+
+const json = (value: object): Asset => ({
+  type: 'application/json',
+  bytes: Buffer.from(JSON.stringify(value)),
+});
+
+/** @throws Refusal */
+async function fieldsOf(request: IncomingMessage): Promise<object> {
+  const malformed = new Refusal(
+    'MALFORMED_MESSAGE',
+    `a question is a JSON object of at most ${MOST_ASKED} bytes`,
+  );
+  if (!(Number(request.headers['content-length']) <= MOST_ASKED)) throw malformed;
+  const text = Buffer.concat((await request.toArray()) as Buffer[]).toString();
+  try {
+    const fields: unknown = JSON.parse(text);
+    if (typeof fields === 'object' && fields !== null) return fields;
+  } catch {
+    // Told below.
+  }
+  throw malformed;
+}

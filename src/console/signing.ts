@@ -1,0 +1,48 @@
+/** From a proposal of the browser to a signed order. Whoever holds the browser can propose; only the terminal can make the key sign. */
+
+import { mayOrder, versionFor } from '../authority/orders/index.js';
+import { statementFor, submitSigned } from '../operator/ordering.js';
+import { Refusal, type Proposal, type Reach } from './route.js';
+import type { Ordered } from './view/api.js';
+
+export interface Question extends Proposal {
+  /** Whose key is to sign. */
+  readonly person: string;
+  /** The very bytes that are signed. */
+  readonly statement: Uint8Array;
+}
+
+export interface Terminal {
+  /**
+   * Resolves if the person agrees.
+   * @param withdrawn the browser no longer waits
+   * @throws Refusal
+   */
+  confirm(question: Question, withdrawn: AbortSignal): Promise<void>;
+}
+
+/** @throws Refusal, RpcError */
+export async function signIfConfirmed(
+  { connection, credentials: { identity, person } }: Reach,
+  terminal: Terminal,
+  proposal: Proposal,
+  withdrawn: AbortSignal,
+): Promise<Ordered> {
+  const { order, details = null } = proposal;
+  // The cluster would refuse both, but only after the person has read and confirmed the order.
+  if (!mayOrder(identity.role, order.command))
+    throw new Refusal('ROLE_NOT_ALLOWED', `the role ${identity.role} may not order ${order.command}`);
+  const needed = versionFor(order);
+  if ((await connection.call('GetStatus', {})).value.stateMachineVersion < needed)
+    throw new Refusal(
+      'STATE_MACHINE_OLDER',
+      `${order.command} needs version ${needed} of the state machine: taactl node raise-version ${needed}`,
+    );
+  const prepared = await statementFor(connection, order);
+  await terminal.confirm({ ...proposal, person: person.name, statement: prepared.statement }, withdrawn);
+  const { leaf, waiting } = await submitSigned(connection, person, prepared, details);
+  return {
+    leaf,
+    missing: waiting === null ? 0 : Math.max(1, waiting.signatures - 1 - waiting.approvedBy.length),
+  };
+}

@@ -1,0 +1,46 @@
+/** Times, lengths and numbers as the pages show them. */
+
+import { h, type Tag } from './html.js';
+import type { Language } from './language.js';
+
+/** To the second. Labels come from the server, because a Date knows no 23:59:60. */
+export const timeText = (label: string): string => `${label.slice(0, 10)} ${label.slice(11, 19)} UTC`;
+
+export const time = (label: string): Tag => h('span', { class: 'time' }, timeText(label));
+
+export const labelOfMs = (posixMs: number): string => new Date(posixMs).toISOString();
+
+const lengthUnits = [
+  ['s', 1e9],
+  ['ms', 1e6],
+  ['µs', 1e3],
+] as const;
+
+/** Three significant digits: enough to look at. The exact value is in the evidence. */
+export function length(ns: number): string {
+  const rounded = Number(Math.abs(ns).toPrecision(3));
+  const [unit, size] = lengthUnits.find(([, each]) => rounded >= each) ?? ['ns', 1];
+  return `${ns < 0 ? '−' : ''}${count(rounded / size)}\u00a0${unit}`;
+}
+
+export const signed = (ns: number): string => `${ns > 0 ? '+' : ''}${length(ns)}`;
+
+const spanUnits = [
+  { seconds: 86_400, en: '\u00a0d', ja: '日' },
+  { seconds: 3_600, en: '\u00a0h', ja: '時間' },
+  { seconds: 60, en: '\u00a0min', ja: '分' },
+] as const;
+
+/** In the largest unit of which there are at least two, rounded down. */
+export function span(seconds: number, language: Language): string {
+  const unit = spanUnits.find((each) => seconds >= 2 * each.seconds) ?? {
+    seconds: 1,
+    en: '\u00a0s',
+    ja: '秒',
+  };
+  return `${Math.floor(Math.max(0, seconds) / unit.seconds)}${unit[language]}`;
+}
+
+const numbers = new Intl.NumberFormat('en');
+
+export const count = (value: number): string => numbers.format(value);

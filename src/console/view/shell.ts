@@ -1,0 +1,98 @@
+/** What is around every page, and what stands in its place when there is no answer. */
+
+import type { Failure, Session } from './api.js';
+import { address, h, theirs, type Child, type Tag } from './html.js';
+import { languages, translated, type Language } from './language.js';
+import { banner, button } from './parts.js';
+import { shellWords } from './shell-words.js';
+
+export interface Masthead {
+  readonly language: Language;
+  readonly isDark: boolean;
+  /** Null until the console has answered. */
+  readonly session: Session | null;
+  readonly page: string;
+  readonly onLanguage: (language: Language) => void;
+  readonly onDark: () => void;
+  readonly onSkip: () => void;
+}
+
+const languageNames = { en: 'EN', ja: '日本語' };
+
+const icon = (...shapes: readonly Child[]): Tag =>
+  h('svg', { viewBox: '0 0 24 24', class: 'icon', 'aria-hidden': 'true' }, shapes);
+
+export function masthead(shown: Masthead): Child {
+  const { language, session } = shown;
+  const say = shellWords[language];
+  return [
+    h('button', { type: 'button', class: 'skip', onClick: shown.onSkip }, say.skip),
+    h(
+      'div',
+      { class: 'brand' },
+      icon(h('circle', { cx: 12, cy: 12, r: 9.5 }), h('path', { d: 'M12 6.5V12l3.5 2.5' })),
+      h('div', {}, h('strong', {}, say.product), session && h('span', {}, theirs(session.cluster))),
+    ),
+    session &&
+      h(
+        'nav',
+        { 'aria-label': say.pages },
+        session.pages.map(({ id, title }) =>
+          h('a', { href: address(id), 'aria-current': id === shown.page && 'page' }, title[language]),
+        ),
+      ),
+    session &&
+      h(
+        'div',
+        { class: 'person' },
+        theirs(session.person),
+        h('span', {}, translated(say.roles, session.role)),
+      ),
+    preferences(shown),
+  ];
+}
+
+function preferences({ language, isDark, onLanguage, onDark }: Masthead): Tag {
+  const say = shellWords[language];
+  const choice = (lang: Language): Tag =>
+    h(
+      'button',
+      { type: 'button', lang, 'aria-pressed': String(lang === language), onClick: () => onLanguage(lang) },
+      languageNames[lang],
+    );
+  return h(
+    'div',
+    { class: 'preferences', key: 'preferences' },
+    h('div', { class: 'choices', role: 'group', 'aria-label': say.language }, languages.map(choice)),
+    h(
+      'button',
+      {
+        type: 'button',
+        class: 'plain',
+        'aria-label': say.dark,
+        'aria-pressed': String(isDark),
+        onClick: onDark,
+      },
+      icon(h('path', { d: 'M20 14.5A8.5 8.5 0 0 1 9.5 4a8.5 8.5 0 1 0 10.5 10.5z' })),
+    ),
+  );
+}
+
+/** @param asOf when the picture below it was made; null without one */
+export function failureBanner(
+  { kind, message }: Failure,
+  language: Language,
+  asOf: string | null = null,
+  onRetry: (() => void) | null = null,
+): Tag {
+  const say = shellWords[language];
+  const { title, remedy } = say.failures[kind];
+  const sentences = [remedy, asOf === null ? '' : say.asOf(asOf)].join(' ').trim();
+  return banner(
+    kind === 'unreachable' || kind === 'failed' ? 'bad' : 'warn',
+    title,
+    sentences !== '' && h('p', {}, sentences),
+    message !== '' && h('p', { class: 'note', lang: 'en' }, theirs(message)),
+    onRetry !== null && kind === 'failed' && button(say.retry, onRetry),
+  );
+}
