@@ -139,10 +139,10 @@ test('a hypervisor that paused the machine disrupts the clock before anything mo
   const device = openSync(page, 'r+');
   writeSync(device, new Uint8Array([(head[0x10] ?? 0) + 1]), 0, 1, 0x10);
   closeSync(device);
-  await until('a new epoch', () => clock.reading().epoch === epoch + 1, 5_000);
+  await until('a new epoch', () => clock.reading().epoch === epoch + 1);
   const disruption = (): ClockEvent | undefined =>
     events.find((e) => e.kind === 'transition' && e.to === 'disrupted');
-  await until('its event', () => disruption() !== undefined, 5_000);
+  await until('its event', () => disruption() !== undefined);
   t.like(disruption(), { reason: 'machineDisrupted', from: 'synchronised' });
   await until('synchronised again, by fresh samples', () => clock.reading().state === 'synchronised');
   t.is(clock.reading().epoch, epoch + 1);
@@ -155,7 +155,7 @@ test('a kernel that measures time by another counter has another oscillator: the
   const { clock, events } = await laboratory(t, startClock, { clocksourcePath, memoryPath });
   const { epoch } = clock.reading();
   writeFileSync(clocksourcePath, 'hpet\n');
-  await until('a new epoch', () => clock.reading().epoch === epoch + 1, 5_000);
+  await until('a new epoch', () => clock.reading().epoch === epoch + 1);
   await until('its event', () => events.some((e) => e.kind === 'transition' && /by hpet now/.test(e.detail)));
   await until('synchronised again', () => clock.reading().state === 'synchronised');
   await clock.stop();
@@ -205,7 +205,7 @@ test('the clock’s own worker is blocked: the service says so within a second, 
   clock.requestPeerRounds(77);
   const stall = (): ClockEvent | undefined =>
     events.find((e) => e.kind === 'anomaly' && e.code === 'workerStalled');
-  await until('the stall', () => stall() !== undefined, 5_000);
+  await until('the stall', () => stall() !== undefined);
   t.is(clock.reading().state, 'holdover');
   const after = (stall()?.mono ?? 0n) - blocked;
   t.log(`seen after ${(Number(after) / 1e6).toFixed(0)} ms`);

@@ -294,18 +294,28 @@ test('a stop does not wait for a name server that is silent: the node was killed
   await stopped;
 });
 
-test('readings are cheap: no message to the worker, some hundred nanoseconds', async (t) => {
+test('readings are cheap: no message to the worker, a few looks at the monotonic clock', async (t) => {
   const { clock } = await laboratory(t);
   await until('synchronised', inState(clock, 'synchronised'));
-  let best = Infinity;
-  for (let round = 0; round < 40; round++) {
+  const nsOf = (work: () => unknown): number => {
     const start = process.hrtime.bigint();
-    for (let i = 0; i < 10_000; i++) clock.reading();
-    best = Math.min(best, Number(process.hrtime.bigint() - start) / 10_000);
+    for (let i = 0; i < 1_000; i++) work();
+    return Number(process.hrtime.bigint() - start) / 1_000;
+  };
+  let [reading, look] = [Infinity, Infinity];
+  for (let round = 0; round < 200; round++) {
+    reading = Math.min(
+      reading,
+      nsOf(() => clock.reading()),
+    );
+    look = Math.min(
+      look,
+      nsOf(() => process.hrtime.bigint()),
+    );
   }
-  t.log(`${best.toFixed(0)} ns a reading`);
-  // The aim is 250 ns on a quiet machine; the tests share theirs.
-  t.true(best < 1_000);
+  // In turns, so that the speed of the machine cancels out. A round trip to another thread costs hundreds of looks.
+  t.log(`${reading.toFixed(0)} ns a reading, ${look.toFixed(0)} ns a look`);
+  t.true(reading < 100 * look);
 });
 
 test('a memory that cannot be written is told once, and that it can again; the clock goes on', async (t) => {

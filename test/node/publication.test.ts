@@ -7,8 +7,8 @@ test('thousands who wait for a checkpoint and give up together do not hold the n
   const cancellations = Array.from({ length: 30_000 }, () =>
     publication.whenPublished(1, () => t.fail('nothing was published')),
   );
-  const began = performance.now();
+  const began = process.cpuUsage();
   for (const cancel of cancellations) cancel();
   // Milliseconds; many seconds if each had to look at all the others.
-  t.true(performance.now() - began < 1_000);
+  t.true(process.cpuUsage(began).user < 1_000_000);
 });

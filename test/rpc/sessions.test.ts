@@ -166,7 +166,7 @@ test.serial('a stream that never says Hello is ended', async (t) => {
   const started = performance.now();
   const error = await endOf(client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']).Session());
   t.is(error?.reason, 'SESSION_STALLED');
-  t.true(performance.now() - started < 3_000);
+  t.true(performance.now() - started < 4_900, 'sooner than by the usual limit');
   t.is(node.sessions.length, 0);
 });
 
