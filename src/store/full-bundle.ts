@@ -9,13 +9,32 @@
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompressSync, constants } from 'node:zlib';
 import { decodeBundle, encodeBundle, MAX_LEAF_BYTES, TILE_WIDTH } from '../audit/tiles.js';
+import { concat } from '../base/bytes.js';
 import { seal, unsealAny } from './sealed-value.js';
 
 /** 4 ms a bundle, on a thread of its own. The best one would take a hundred times as long for another 3 %. */
 const QUALITY = 5;
 const MAX_BUNDLE_BYTES = TILE_WIDTH * (2 + MAX_LEAF_BYTES);
 
-const compressed = promisify(brotliCompress);
+/** Of these leaves, 16 from the first to the last, a trial tells whether the time is well spent. */
+const SAMPLE_STEP = 17;
+const WORTHWHILE = 0.8;
+
+const brotli = promisify(brotliCompress);
+
+function compressed(bytes: Uint8Array, quality: number): Promise<Uint8Array> {
+  const params = {
+    [constants.BROTLI_PARAM_QUALITY]: quality,
+    [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
+  };
+  return brotli(bytes, { params, chunkSize: 1 << 16 });
+}
+
+/** Records that others append may be ciphertext or hashes. To compress those would take a third of the time of an append. */
+async function shrinks(leaves: readonly Uint8Array[]): Promise<boolean> {
+  const sample = concat(leaves.filter((_, index) => index % SAMPLE_STEP === 0));
+  return (await compressed(sample, 1)).length < WORTHWHILE * sample.length;
+}
 
 /** @throws RangeError for a bundle that is not full */
 export async function sealBundle(
@@ -26,12 +45,9 @@ export async function sealBundle(
   if (leaves.length !== TILE_WIDTH)
     throw new RangeError(`a bundle holds ${TILE_WIDTH} leaves, not ${leaves.length}`);
   const bundle = encodeBundle(leaves);
-  if (!compress) return seal(key, bundle);
-  const params = {
-    [constants.BROTLI_PARAM_QUALITY]: QUALITY,
-    [constants.BROTLI_PARAM_SIZE_HINT]: bundle.length,
-  };
-  return seal(key, await compressed(bundle, { params, chunkSize: 1 << 16 }), 2);
+  return compress && (await shrinks(leaves))
+    ? seal(key, await compressed(bundle, QUALITY), 2)
+    : seal(key, bundle);
 }
 
 /** Null when it is not what was sealed under this key, or no full bundle. */

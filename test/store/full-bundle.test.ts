@@ -74,3 +74,12 @@ test('golden: a compressed bundle of records, which takes a third of its room', 
   t.deepEqual(plain(unsealBundle(bundleKey(0), value)), plain(leaves));
   t.true(value.length < encodeBundle(leaves).length / 3);
 });
+
+test('a bundle is compressed only if that makes it smaller', async (t) => {
+  const random = new Random(43);
+  const shared = random.bytes(600);
+  const formOf = async (leaf: () => Uint8Array) =>
+    (await sealBundle(bundleKey(1), Array.from({ length: TILE_WIDTH }, leaf), true))[0];
+  t.is(await formOf(() => random.bytes(512)), 1);
+  t.is(await formOf(() => Uint8Array.from([...shared, ...random.bytes(300)])), 2);
+});
