@@ -73,28 +73,31 @@ export class TableReader {
 function columnIn(bytes: Uint8Array, at: number, width: number, rows: number): Column {
   const column = new BigInt64Array(rows);
   if (width === 0) return column;
-  // Byte by byte into its memory: a BigInt for every byte would take ten times as long.
-  const values = new Uint8Array(column.buffer);
-  for (let plane = 0; plane < 8; plane++) {
-    const from = at + Math.min(plane, width - 1) * rows;
-    const place = isLittleEndian ? plane : 7 - plane;
-    if (plane < width)
-      for (let row = 0; row < rows; row++) values[8 * row + place] = bytes[from + row] as number;
-    else for (let row = 0; row < rows; row++) values[8 * row + place] = -((bytes[from + row] as number) >> 7);
+  // In halves into its memory: a BigInt for every byte would take ten times as long.
+  const halves = new Int32Array(column.buffer);
+  const top = at + (width - 1) * rows;
+  for (let row = 0; row < rows; row++) {
+    let low = ((bytes[top + row] as number) << 24) >> 24;
+    let high = low >> 31;
+    for (let from = top + row - rows; from >= at; from -= rows) {
+      high = (high << 8) | (low >>> 24);
+      low = (low << 8) | (bytes[from] as number);
+    }
+    halves[2 * row + LOW] = low;
+    halves[2 * row + HIGH] = high;
   }
   return column;
 }
 
 /** Of values that a number holds exactly. From their halves: to make a BigInt of each and convert it is slow. */
 export function numbersIn(column: Column): Float64Array {
-  const halves = new DataView(column.buffer, column.byteOffset, column.byteLength);
-  const [low, high] = isLittleEndian ? [0, 4] : [4, 0];
+  const halves = new Int32Array(column.buffer, column.byteOffset, 2 * column.length);
   const numbers = new Float64Array(column.length);
   for (let row = 0; row < numbers.length; row++)
-    numbers[row] =
-      halves.getInt32(8 * row + high, isLittleEndian) * 2 ** 32 +
-      halves.getUint32(8 * row + low, isLittleEndian);
+    numbers[row] = (halves[2 * row + HIGH] as number) * 2 ** 32 + ((halves[2 * row + LOW] as number) >>> 0);
   return numbers;
 }
 
-const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
+/** Where the halves of a 64-bit integer stand in the memory of this machine. */
+const LOW = new Int32Array(BigInt64Array.of(1n).buffer).indexOf(1);
+const HIGH = 1 - LOW;

@@ -23,24 +23,41 @@ export interface AuditAnswer {
 
 /** @param stretches ascending; each is read once, and only if it may have an answer */
 export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion): AuditAnswer {
-  const { device, period, from, failed, limit } = question;
+  const audits: AuditRow[] = [];
+  const next = eachAuditIn(stretches, question, (row) => audits.push(row));
+  return { audits, next };
+}
+
+/**
+ * The same row by row, for whoever need not keep them: the collector would copy tens of thousands again and again.
+ * @returns from which leaf on there may be more; null: these were all
+ */
+export function eachAuditIn(
+  stretches: readonly Stretch[],
+  { device, period, from, failed, limit }: AuditQuestion,
+  found: (row: AuditRow) => void,
+): number | null {
   /** In the order of the log; the first ones whose end is known have left it. */
   const waiting = new Map<number, AuditRow>();
-  const audits: AuditRow[] = [];
+  let count = 0;
+  let next: number | null = null;
   const take = (row: AuditRow): void => {
     const result = resultOf(row);
-    if (!failed || (result !== 'passed' && result !== 'waiting')) audits.push(row);
+    if (failed && (result === 'passed' || result === 'waiting')) return;
+    if (count < limit) found(row);
+    else next ??= row.leaf;
+    count += 1;
   };
   const settle = (isLast: boolean): void => {
     for (const [sequence, row] of waiting) {
-      if (audits.length > limit || (resultOf(row) === 'waiting' && !isLast)) return;
+      if (count > limit || (resultOf(row) === 'waiting' && !isLast)) return;
       waiting.delete(sequence);
       take(row);
     }
   };
   for (const stretch of stretches) {
     if (stretch.end <= from) continue;
-    if (audits.length > limit) break;
+    if (count > limit) break;
     if (waiting.size === 0 && !overlaps(stretch.measured, period)) continue;
     for (const fact of stretch.auditsOf(device)) {
       if (fact.kind === 'ended') {
@@ -54,8 +71,7 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
     settle(false);
   }
   settle(true);
-  const more = audits[limit];
-  return { audits: audits.slice(0, limit), next: more === undefined ? null : more.leaf };
+  return next;
 }
 
 const isWithin = (at: bigint, { from, to }: Period): boolean => from <= at && at <= to;

@@ -39,6 +39,32 @@ const subjects = new Picker(subjectKeys);
 const audits = new Picker(auditKeys);
 const comparisons = new Picker(comparisonKeys);
 
+/**
+ * Its leaves are read when something is asked of it: most questions end before they reach the newest. A record that cannot be read
+ * is then a plain Error, which nobody takes for the damage of a file.
+ */
+export function stretchOf(first: number, leaves: readonly Uint8Array[]): Stretch {
+  const stretch = new GrowingStretch(first);
+  const read = (): GrowingStretch => {
+    try {
+      for (const leaf of leaves.slice(stretch.end - first)) stretch.add(leaf);
+    } catch (cause) {
+      throw new Error(`record ${stretch.end} cannot be read`, { cause });
+    }
+    return stretch;
+  };
+  return {
+    first,
+    end: first + leaves.length,
+    get measured() {
+      return read().measured;
+    },
+    auditsOf: (device) => read().auditsOf(device),
+    leavesAbout: (filter) => read().leavesAbout(filter),
+    clocks: () => read().clocks(),
+  };
+}
+
 /** One that is being read. */
 export class GrowingStretch implements Stretch {
   readonly first: number;

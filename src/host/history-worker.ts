@@ -5,7 +5,7 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { auditsIn } from '../history/past-audits.js';
+import { auditsIn, eachAuditIn } from '../history/past-audits.js';
 import { clocksIn } from '../history/past-clocks.js';
 import { recordsIn } from '../history/past-records.js';
 import type { Stretch } from '../history/stretch.js';
@@ -20,7 +20,8 @@ const NICE = 5;
 
 const history = new History(workerData as string);
 
-const say = (message: FromHistory): void => parentPort?.postMessage(message);
+const say = (message: FromHistory, given: ArrayBuffer[] = []): void =>
+  parentPort?.postMessage(message, given);
 
 function want(problem: string | null = null): void {
   const { wanted, newest } = history;
@@ -43,7 +44,7 @@ function answer({ rest, from, question }: Extract<ToHistory, { kind: 'ask' }>) {
 function answerOf(stretches: readonly Stretch[], question: HistoryQuestion) {
   switch (question.kind) {
     case 'audits':
-      return encodePastAudits({ ...auditsIn(stretches, question.audits), size: question.size });
+      return encodePastAudits(question.size, (found) => eachAuditIn(stretches, question.audits, found));
     case 'rows':
       return auditsIn(stretches, question.audits);
     case 'records':
@@ -65,7 +66,10 @@ function receive(message: ToHistory): void {
       return;
     case 'ask': {
       const found = answer(message);
-      say({ kind: 'answer', id: message.id, answer: found });
+      say(
+        { kind: 'answer', id: message.id, answer: found },
+        found instanceof Uint8Array ? [found.buffer as ArrayBuffer] : [],
+      );
       // A damaged file was found by it.
       if (found === null) want();
     }

@@ -4,7 +4,7 @@
  */
 
 import type { Outline } from '../history/stored-stretch.js';
-import { GrowingStretch, STRETCH, type Stretch } from '../history/stretch.js';
+import { GrowingStretch, STRETCH, stretchOf, type Stretch } from '../history/stretch.js';
 import { isDamage, StretchFiles } from './stretch-files.js';
 
 interface Stored {
@@ -63,12 +63,11 @@ export class History {
    * Answers from the whole log.
    * @param rest the leaves from the wanted one on
    * @returns null while a stretch is missing: its leaves are wanted
-   * @throws CborError for a record that cannot be read, and errors of the file system
+   * @throws Error for a record that cannot be read, and errors of the file system
    */
   ask<T>(rest: readonly Uint8Array[], answer: (stretches: readonly Stretch[]) => T): T | null {
     if (this.#growing.first < this.#stored.length * this.#length) return null;
-    const newest = new GrowingStretch(this.wanted);
-    for (const leaf of rest) newest.add(leaf);
+    const newest = stretchOf(this.wanted, rest);
     const stored = this.#stored.flatMap((one) => (one === undefined ? [] : [one.stretch]));
     try {
       return answer([...stored, this.#growing, newest]);

@@ -12,18 +12,16 @@ export class MessageWriter {
   #at = 0;
   /** The same few names come again and again. */
   readonly #texts = new Map<string, Uint8Array>();
-  readonly #integer = new DataView(new ArrayBuffer(8));
+  readonly #long = new DataView(new ArrayBuffer(8));
 
   /** As protobuf does, a zero is left out. The field's number is below 16, as everywhere here. */
-  integer(field: number, value: number | bigint): this {
-    if (typeof value === 'number' ? value === 0 : value === 0n) return this;
-    this.#key(field, wireType.varint);
-    if (typeof value === 'number' && value >>> 0 === value) this.#varint(0, value);
-    else {
-      this.#integer.setBigInt64(0, typeof value === 'bigint' ? value : BigInt(value));
-      this.#varint(this.#integer.getUint32(0), this.#integer.getUint32(4));
-    }
-    return this;
+  integer(field: number, value: number): this {
+    return value >>> 0 === value ? this.#nonZero(field, 0, value) : this.long(field, BigInt(value));
+  }
+
+  long(field: number, value: bigint): this {
+    this.#long.setBigInt64(0, value);
+    return this.#nonZero(field, this.#long.getInt32(0), this.#long.getInt32(4));
   }
 
   text(field: number, value: string): this {
@@ -63,8 +61,16 @@ export class MessageWriter {
     };
   }
 
+  /** Nothing may be written after it. */
   finish(): Uint8Array {
-    return this.#bytes.slice(0, this.#at);
+    return this.#bytes.subarray(0, this.#at);
+  }
+
+  #nonZero(field: number, high: number, low: number): this {
+    if ((high | low) === 0) return this;
+    this.#key(field, wireType.varint);
+    this.#varint(high, low);
+    return this;
   }
 
   #key(field: number, type: number): void {
@@ -74,7 +80,7 @@ export class MessageWriter {
 
   #room(length: number): void {
     if (this.#at + length <= this.#bytes.length) return;
-    const larger = new Uint8Array(2 * (this.#bytes.length + length));
+    const larger = new Uint8Array(4 * (this.#bytes.length + length));
     larger.set(this.#bytes);
     this.#bytes = larger;
   }

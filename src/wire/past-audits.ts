@@ -50,11 +50,17 @@ export interface PastAuditsMessage {
 
 const verdictNumbers: Readonly<Record<StatementVerdict, number>> = { pass: 1, fail: 2, inconclusive: 3 };
 
-/** The bytes of a ListAuditsResponse. */
-export function encodePastAudits({ audits, next, size }: PastAuditsMessage): Uint8Array {
+/**
+ * The bytes of a ListAuditsResponse.
+ * @param find hands over each audit, and returns where the next page begins
+ */
+export function encodePastAudits(
+  size: number,
+  find: (found: (audit: PastAuditMessage) => void) => PastAuditsMessage['next'],
+): Uint8Array {
   const writer = new MessageWriter();
   const terms = termsWriter(writer);
-  for (const audit of audits) writer.message(1, () => writeAudit(writer, audit, terms));
+  const next = find((audit) => writer.message(1, () => writeAudit(writer, audit, terms)));
   return writer
     .integer(2, next ?? 0)
     .integer(3, size)
@@ -85,10 +91,10 @@ function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
   writer
     .integer(5, verdictNumbers[audit.verdict])
     .text(6, audit.reason)
-    .integer(7, audit.limit)
-    .integer(8, audit.interval)
-    .integer(9, audit.lease)
-    .integer(10, audit.certificateLife)
+    .long(7, audit.limit)
+    .long(8, audit.interval)
+    .long(9, audit.lease)
+    .long(10, audit.certificateLife)
     .integer(11, audit.policyVersion);
 }
 
@@ -97,15 +103,15 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: Write
   writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
   if (found !== null)
     writer.message(4, () => {
-      writer.integer(1, found.earliest).integer(2, found.latest).integer(3, found.low).integer(4, found.high);
+      writer.long(1, found.earliest).long(2, found.latest).long(3, found.low).long(4, found.high);
     });
   terms(audit);
-  writer.integer(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
+  writer.long(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
   if (end !== null)
     writer.message(14, () => {
       writer
         .integer(1, end.leaf)
-        .integer(2, end.recorded)
+        .long(2, end.recorded)
         .text(3, end.kind === 'voided' ? end.reason : '');
     });
 }

@@ -1,6 +1,6 @@
 /** The history of a fake node: everything at once, as its thread would find it. */
 
-import { auditsIn } from '../../src/history/past-audits.js';
+import { eachAuditIn } from '../../src/history/past-audits.js';
 import { recordsIn } from '../../src/history/past-records.js';
 import { GrowingStretch } from '../../src/history/stretch.js';
 import type { HistoryDoor } from '../../src/rpc/doors.js';
@@ -17,7 +17,7 @@ export function fakeHistory(leaves: readonly Uint8Array[]): HistoryDoor {
   };
   return {
     audits: (question) =>
-      Promise.resolve(encodePastAudits({ ...auditsIn([all()], question), size: leaves.length })),
+      Promise.resolve(encodePastAudits(leaves.length, (found) => eachAuditIn([all()], question, found))),
     records: ({ end, ...question }) =>
       Promise.resolve({
         ...recordsIn([all()], { ...question, end: end ?? leaves.length }),

@@ -2,7 +2,18 @@ import test from 'ava';
 import type { AuditRow } from '../../src/history/audit-row.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { serviceDefinition } from '../../src/wire/descriptor.js';
-import { encodePastAudits, pastAuditsOf, type PastAuditMessage } from '../../src/wire/past-audits.js';
+import {
+  encodePastAudits,
+  pastAuditsOf,
+  type PastAuditMessage,
+  type PastAuditsMessage,
+} from '../../src/wire/past-audits.js';
+
+const encoded = ({ audits, next, size }: PastAuditsMessage): Uint8Array =>
+  encodePastAudits(size, (found) => {
+    for (const audit of audits) found(audit);
+    return next;
+  });
 
 /** What the loader of proto/ makes of the bytes. */
 const read = (bytes: Uint8Array) =>
@@ -41,8 +52,8 @@ const inconclusive: PastAuditMessage = {
 
 test('what is written by hand is what proto/ says', (t) => {
   const message = { audits: [certified, voided, inconclusive], next: 2 ** 52, size: 300 };
-  t.deepEqual(read(encodePastAudits(message)), message);
-  t.deepEqual(read(encodePastAudits({ audits: [], next: null, size: 0 })), {
+  t.deepEqual(read(encoded(message)), message);
+  t.deepEqual(read(encoded({ audits: [], next: null, size: 0 })), {
     audits: [],
     next: null,
     size: 0,
@@ -52,7 +63,7 @@ test('what is written by hand is what proto/ says', (t) => {
 test('a month of audits fits into one answer', (t) => {
   const row: AuditRow = { device: 'd-1', ...certified };
   const audits = Array.from({ length: 20_000 }, () => row);
-  const bytes = encodePastAudits({ audits, next: null, size: 1 });
+  const bytes = encoded({ audits, next: null, size: 1 });
   t.true(bytes.length < 4 << 20, `${bytes.length} bytes`);
   t.is(read(bytes).audits.length, 20_000);
 });
@@ -61,5 +72,5 @@ test('an audit that differs from the one before in any one of its terms has its 
   const lengths = ['limit', 'interval', 'lease', 'certificateLife'].map((name) => ({ [name]: durNs(7n) }));
   const changes = [...lengths, { verdict: 'fail' as const }, { reason: 'X' }, { policyVersion: 4 }];
   const audits = changes.flatMap((change) => [certified, certified, { ...certified, ...change }]);
-  t.deepEqual(read(encodePastAudits({ audits, next: null, size: 1 })).audits, audits);
+  t.deepEqual(read(encoded({ audits, next: null, size: 1 })).audits, audits);
 });
