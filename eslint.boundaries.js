@@ -74,6 +74,7 @@ export const rooms = {
     'operator',
     'auditor',
   ],
+  public: [...foundation, 'files'],
   lab: [...foundation, 'files', 'sdk', 'clock', 'pki', 'authority', 'wire', 'operator', 'console'],
   cmd: [
     ...foundation,
@@ -91,6 +92,7 @@ export const rooms = {
     'console',
     'host',
     'lab',
+    'public',
     'store',
     'clock',
   ],

@@ -87,6 +87,7 @@ export function build() {
   // What runs in a browser has other globals, and so a project of its own.
   for (const project of [root, join(root, 'src', 'console', 'browser')])
     run(process.execPath, [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', project]);
+  run(process.execPath, [join(root, 'scripts', 'bundle.js')]);
   makeProgramsExecutable();
   copyFont();
   copyPages();

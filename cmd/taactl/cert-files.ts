@@ -1,14 +1,13 @@
 /** The files that `taactl cert` takes: certificates, receipts, brackets. A wrong kind is told as one, with the right one. */
 
 import { withoutArmour } from '../../src/base/base64.js';
-import { decodeBracket } from '../../src/verify/bracket.js';
 import { CborError } from '../../src/base/cbor.js';
-import { oid } from '../../src/base/der.js';
-import { oids } from '../../src/base/oids.js';
+import { isSignedData } from '../../src/verify/file-kinds.js';
 import { decodeReceipt } from '../../src/verify/receipt.js';
 import { usageError } from './outcome.js';
 import { readFileOf } from './trust.js';
-import { orNull } from '../../src/base/cbor-reader.js';
+
+export { isBracket, isSignedData } from '../../src/verify/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
 export interface Given {
@@ -59,14 +58,3 @@ function asGiven<T>(otherwise: string, read: () => T): T {
     throw usageError(`${otherwise}: ${cause.message}`, { cause });
   }
 }
-
-/** By the first bytes, so that a damaged time-audit certificate is refused as one, but an X.509 certificate as a wrong file. */
-export function isSignedData(bytes: Uint8Array): boolean {
-  const type = oid(oids.signedData);
-  return (
-    bytes[0] === DER_SEQUENCE && Buffer.from(bytes.subarray(0, 8 + type.length)).includes(Buffer.from(type))
-  );
-}
-
-/** Whether the file is a bracket, which answers for a moment and holds no single certificate. */
-export const isBracket = (bytes: Uint8Array): boolean => orNull(() => decodeBracket(bytes)) !== null;

@@ -11,6 +11,7 @@ import { jsonOf } from './answers.js';
 import { certificateIn, readGiven } from './cert-files.js';
 import { exportFiles } from './cert-export.js';
 import { getCommand } from './cert-get.js';
+import { pageCommand } from './cert-page.js';
 import { verifyCommand } from './cert-verify.js';
 import { factJson, factTable } from './clock-history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
@@ -139,8 +140,9 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
   return `${head}\n${renderFields(fieldsOf(document, ''))}`;
 }
 
-export const certCommands = group('cert', 'time-audit certificates', 'show, verify, get', [
+export const certCommands = group('cert', 'time-audit certificates', 'show, verify, get, page', [
   show,
   verifyCommand,
   getCommand,
+  pageCommand,
 ]);

@@ -3,7 +3,6 @@
 import { X509Certificate } from 'node:crypto';
 import { formatUtcOf } from '../../src/time/utc-label.js';
 import { taiNs, type TaiNs } from '../../src/time/types.js';
-import { readMeasurementRecord } from '../../src/verify/audit-records.js';
 import { hexOf } from '../../src/base/bytes.js';
 import type { VerifiedBundle } from '../../src/verify/certificate-bundle.js';
 import { sha256 } from '../../src/base/crypto.js';
@@ -13,6 +12,7 @@ import {
   type JudgedMoment,
   type SignerAnswer,
 } from '../../src/verify/moment.js';
+import { countsRestrictions, leaseEndOf, widestLimit } from '../../src/verify/moment-facts.js';
 import { STOPS_SETTLE_AFTER, type Restriction } from '../../src/verify/restriction.js';
 import { jsonOf } from './answers.js';
 import { formatNs, utc } from './durations.js';
@@ -107,9 +107,6 @@ function provisionText({ moment, after, inForce }: JudgedMoment): string {
   return `; provisional until an audit after ${until} shows that no stop was recorded late`;
 }
 
-const countsRestrictions = ({ receipt }: VerifiedBundle): boolean =>
-  readMeasurementRecord(receipt.measurement.leaf)?.standing != null;
-
 const restrictionWords = {
   stopped: 'a stop order stood',
   released: 'a stop had been lifted, and no audit was passed since',
@@ -149,22 +146,13 @@ export function subjectOf(der: Uint8Array): string {
 const nameOf = (audit: VerifiedBundle | null): string =>
   audit === null ? 'the next audit' : `audit ${audit.statement.sequence}`;
 
-function endOf(audit: VerifiedBundle | null): string {
-  if (audit === null) return '-';
-  const { lease, measuredAt } = audit.statement;
-  return formatUtcOf({ best: taiNs(measuredAt.earliest + lease), taiMinusUtc: measuredAt.taiMinusUtc });
-}
+const endOf = (audit: VerifiedBundle | null): string =>
+  audit === null ? '-' : formatUtcOf(leaseEndOf(audit));
 
 function auditText({ statement }: VerifiedBundle): string {
   const { sequence, audited, measuredAt, auditor, result, limits } = statement;
   const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
   return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
-}
-
-/** The wider limit of both: what an audit passes is the operator's policy, and may change between them. */
-function widestLimit(before: VerifiedBundle | null, after: VerifiedBundle | null): bigint {
-  const limits = [before, after].map((audit): bigint => audit?.statement.limits.offset ?? 0n);
-  return limits.reduce((a, b) => (a > b ? a : b));
 }
 
 /** For programs: the answers with their reasons, and the audits by number. */

@@ -9,6 +9,7 @@ import { parseInstant, utc } from './durations.js';
 import { command, flag, group, optional, reason } from './options.js';
 import { submitOrder } from './orders.js';
 import { usageError } from './outcome.js';
+import { pageCommand } from './service-page.js';
 import { print, wholeNumber, withConnection, type Connected } from './settings.js';
 import { renderTable } from './table.js';
 
@@ -143,6 +144,6 @@ const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inFor
 export const serviceCommands = group(
   'service',
   'interruptions of the service, and its end',
-  'list, suspend, resume, terminate',
-  [list, suspend, resume, terminate],
+  'list, suspend, resume, terminate, page',
+  [list, suspend, resume, terminate, pageCommand],
 );

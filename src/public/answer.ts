@@ -1,0 +1,61 @@
+/** What a page says, before it is drawn. Every string is text, never markup. */
+
+import { formatNs } from '../time/length-text.js';
+import { builtinLeapTable, taiMinusUtcAt } from '../time/leap-table.js';
+import type { TaiNs } from '../time/types.js';
+import { formatJstOf, formatUtcOf } from '../time/utc-label.js';
+
+export type Language = 'en' | 'ja';
+
+/** One thing in both languages, side by side, so that neither is forgotten when the other changes. */
+export type Said = Readonly<Record<Language, string>>;
+
+export const said = (en: string, ja: string): Said => ({ en, ja });
+export const same = (text: string): Said => said(text, text);
+
+/** Sentences, one after the other. */
+export const joined = (...parts: readonly (Said | null)[]): Said => {
+  const given = parts.filter((part) => part !== null);
+  return said(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
+};
+
+export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
+
+export interface Line {
+  readonly label: Said;
+  readonly text: Said;
+  readonly tone?: Tone;
+  /** A hash or a code, to be compared character by character. */
+  readonly exact?: string;
+}
+
+export interface Section {
+  readonly heading: Said;
+  readonly lines: readonly Line[];
+}
+
+export interface Answer {
+  readonly tone: Tone;
+  readonly title: Said;
+  readonly lead: Said;
+  readonly sections: readonly Section[];
+}
+
+/** Somebody else's words within a sentence: they cannot turn around what follows them. */
+export const isolated = (text: string): string =>
+  `\u2068${text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, '\ufffd')}\u2069`;
+
+export const length = (ns: bigint, sign = false): string =>
+  formatNs(ns, sign).replace('us', 'µs').replace(' ', '\u00a0');
+
+/** In English UTC, in Japanese the time of Japan; with the decimals that it has. */
+export function instant(best: TaiNs, taiMinusUtc = taiMinusUtcAt(best, builtinLeapTable)): Said {
+  const short = (label: string): string => label.replace('T', ' ').replace(/\.?0*(Z|\+09:00)$/, '');
+  const at = { best, taiMinusUtc };
+  return said(`${short(formatUtcOf(at))} UTC`, `${short(formatJstOf(at))}（日本時間）`);
+}
+
+export const ofLaboratory = said(
+  'This comes from a laboratory, and proves no traceability to UTC(NICT).',
+  'ラボで作成されたもので、UTC(NICT) へのトレーサビリティは証明しません。',
+);

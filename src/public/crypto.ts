@@ -1,0 +1,138 @@
+/**
+ * What src/base/crypto.ts is in a browser: scripts/bundle.js puts this file in its place. Both must give the same answers, so
+ * the rules are those of OpenSSL wherever the standards leave a choice. Only public values pass through here.
+ */
+
+import { ed25519 } from '@noble/curves/ed25519.js';
+import { pow } from '@noble/curves/abstract/modular.js';
+import { p256, p384, p521 } from '@noble/curves/nist.js';
+import { bytesToNumberBE, bytesToNumberLE, numberToBytesBE } from '@noble/curves/utils.js';
+import * as sha2 from '@noble/hashes/sha2.js';
+import { concat, equalBytes } from '../base/bytes.js';
+import type * as OfNode from '../base/crypto.js';
+import { DerReader, derNull, octetString, oid, sequence, Tag } from '../base/der.js';
+import { oids } from '../base/oids.js';
+
+type Signed = readonly [message: Uint8Array, signature: Uint8Array];
+
+const curves = new Map<string, typeof p256>([
+  [oids.p256, p256],
+  [oids.p384, p384],
+  ['1.3.132.0.35', p521],
+]);
+
+/** The limits of OpenSSL: a larger modulus, or a large one with a long exponent, would keep a verifier busy. */
+const RSA_BITS = { most: 16_384, small: 3_072, exponent: 64 } as const;
+
+export const sha256: typeof OfNode.sha256 = (data) => sha2.sha256(data);
+
+export const tokenDigest: typeof OfNode.tokenDigest = (name, data) => sha2[name](data);
+
+export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, ...signed) =>
+  withKey(spki, (key) =>
+    key.type === 'rsa'
+      ? isRsaSigned(key, 2048, name, signed)
+      : key.type === 'ec' && isEcdsaSigned(key, name, signed),
+  );
+
+export const nodeVerifier: OfNode.SignatureVerifier = {
+  verify: (algorithm, spki, ...signed) =>
+    withKey(spki, (key) => {
+      switch (algorithm) {
+        case 'ed25519':
+          return key.type === 'ed25519' && isEd25519Signed(key.point, signed);
+        case 'rsa-pkcs1-sha256':
+          return key.type === 'rsa' && isRsaSigned(key, 3072, 'sha256', signed);
+        case 'ecdsa-p256-sha256':
+          return key.type === 'ec' && key.curve === p256 && isEcdsaSigned(key, 'sha256', signed);
+        case 'ecdsa-p384-sha384':
+          return key.type === 'ec' && key.curve === p384 && isEcdsaSigned(key, 'sha384', signed);
+      }
+    }),
+};
+
+interface RsaKey {
+  readonly type: 'rsa';
+  readonly modulus: bigint;
+  readonly exponent: bigint;
+}
+
+interface EcKey {
+  readonly type: 'ec';
+  readonly curve: typeof p256;
+  readonly point: Uint8Array;
+}
+
+type Key = RsaKey | EcKey | { readonly type: 'ed25519'; readonly point: Uint8Array };
+
+/** False also for a key or a signature that cannot be read. */
+function withKey(spki: Uint8Array, holds: (key: Key) => boolean): boolean {
+  try {
+    const key = keyOf(spki);
+    return key !== null && holds(key);
+  } catch {
+    return false;
+  }
+}
+
+function keyOf(spki: Uint8Array): Key | null {
+  const info = DerReader.whole(spki, Tag.sequence);
+  const algorithm = info.into(Tag.sequence);
+  const bits = info.bits();
+  info.end();
+  switch (algorithm.oid()) {
+    case oids.ed25519:
+      return algorithm.done ? { type: 'ed25519', point: bits } : null;
+    case oids.ecPublicKey: {
+      const curve = curves.get(algorithm.oid());
+      return curve !== undefined && algorithm.done ? { type: 'ec', curve, point: bits } : null;
+    }
+    case oids.rsaEncryption: {
+      const numbers = DerReader.whole(bits, Tag.sequence);
+      const next = (): bigint => bytesToNumberBE(numbers.element(Tag.integer).content);
+      const key = { type: 'rsa', modulus: next(), exponent: next() } as const;
+      return numbers.done ? key : null;
+    }
+    default:
+      return null;
+  }
+}
+
+/** Either of the two values of s holds. */
+const isEcdsaSigned = (
+  { curve, point }: EcKey,
+  hash: OfNode.TokenHash,
+  [message, signature]: Signed,
+): boolean =>
+  curve.verify(signature, tokenDigest(hash, message), point, { format: 'der', prehash: false, lowS: false });
+
+/** RFC 8017, 8.2.2: the expected block is made and compared whole. Nothing of the signature is parsed, so nothing can hide in it. */
+function isRsaSigned(
+  { modulus, exponent }: RsaKey,
+  leastBits: number,
+  hash: OfNode.TokenHash,
+  [message, signature]: Signed,
+): boolean {
+  const bits = modulus.toString(2).length;
+  const length = Math.ceil(bits / 8);
+  const exponentBelow = bits > RSA_BITS.small ? 1n << BigInt(RSA_BITS.exponent) : modulus;
+  if (bits < leastBits || bits > RSA_BITS.most || exponent >= exponentBelow) return false;
+  if (signature.length !== length || bytesToNumberBE(signature) >= modulus) return false;
+  const digestInfo = sequence(sequence(oid(oids[hash]), derNull()), octetString(tokenDigest(hash, message)));
+  const padding = new Uint8Array(length - digestInfo.length - 3).fill(0xff);
+  const expected = concat([Uint8Array.of(0, 1), padding, Uint8Array.of(0), digestInfo]);
+  return equalBytes(numberToBytesBE(pow(bytesToNumberBE(signature), exponent, modulus), length), expected);
+}
+
+/**
+ * RFC 8032, 5.1.7, without the cofactor. The library's own verification multiplies by it, and so would accept lines that a
+ * dishonest node can make and that every node refuses.
+ */
+function isEd25519Signed(key: Uint8Array, [message, signature]: Signed): boolean {
+  const { Point } = ed25519;
+  const [r, s] = [signature.subarray(0, 32), bytesToNumberLE(signature.subarray(32))];
+  if (signature.length !== 64 || s >= Point.Fn.ORDER) return false;
+  const k = bytesToNumberLE(sha2.sha512(concat([r, key, message]))) % Point.Fn.ORDER;
+  const found = Point.BASE.multiplyUnsafe(s).subtract(Point.fromBytes(key, true).multiplyUnsafe(k));
+  return equalBytes(found.toBytes(), r);
+}

@@ -1,0 +1,207 @@
+/**
+ * What follows from the files that somebody gave to the page. It makes the calls of `taactl cert verify`; but no flag says here
+ * which file is which, so each is recognised by what it holds.
+ */
+
+import { withoutArmour } from '../base/base64.js';
+import { equalBytes, hexOf } from '../base/bytes.js';
+import { orNull } from '../base/cbor-reader.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { readInstant } from '../files/written-instant.js';
+import { WrittenValueError } from '../files/written-value.js';
+import { builtinLeapTable } from '../time/leap-table.js';
+import {
+  trustOfGenesis,
+  verifyCertificateBundle,
+  type VerifiedBundle,
+} from '../verify/certificate-bundle.js';
+import { isBracket, isSignedData } from '../verify/file-kinds.js';
+import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
+import { judgeMoment, type Asked, type JudgedMoment, type MomentRefusal } from '../verify/moment.js';
+import { decodeReceipt } from '../verify/receipt.js';
+import { oid, Tag } from '../base/der.js';
+import { oids } from '../base/oids.js';
+import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
+
+/** As `taactl` limits a genesis and evidence. */
+export const MAX_FILE_BYTES = 10_000_000;
+
+export type FileKind =
+  | 'genesis'
+  | 'receipt'
+  | 'bracket'
+  | 'certificate'
+  | 'token'
+  | 'status'
+  | 'unknown'
+  | 'tooLarge'
+  | 'unreadable';
+
+export interface GivenFile {
+  readonly kind: FileKind;
+  readonly bytes: Uint8Array;
+}
+
+export interface Question {
+  readonly files: readonly GivenFile[];
+  /** A moment as it was typed; empty for none. */
+  readonly at: string;
+  /** The hash of the genesis that the TAA published, as it was typed; empty for none. */
+  readonly published: string;
+}
+
+/** What the visitor has yet to give, or to take away. It says nothing about the evidence. */
+export type Lack =
+  | 'knownFiles'
+  | 'evidence'
+  | 'genesis'
+  | 'moment'
+  | 'oneQuestion'
+  | 'oneOfEach'
+  | 'readableMoment'
+  | 'readableHash';
+
+export type RefusalCode =
+  MomentRefusal['codes'][number] | GenesisError['code'] | 'OTHER_GENESIS' | 'STATUS_NOT_SIGNED';
+
+export interface Trusted extends VerifiedGenesis {
+  /** Its hash is the one that the visitor typed. */
+  readonly isCompared: boolean;
+}
+
+export type Finding =
+  | { readonly is: 'lacking'; readonly lack: Lack }
+  | { readonly is: 'refused'; readonly codes: readonly RefusalCode[]; readonly message: string }
+  | { readonly is: 'status'; readonly trusted: Trusted; readonly status: VerifiedStatus }
+  | { readonly is: 'certificate'; readonly trusted: Trusted; readonly audit: VerifiedBundle }
+  | {
+      readonly is: 'moment';
+      readonly trusted: Trusted;
+      readonly judged: JudgedMoment;
+      readonly audit: VerifiedBundle | null;
+    };
+
+/** A token names its content among its first bytes, behind the status of a response and the list of its hashes. */
+const TOKEN_HEAD = 256;
+
+export function recognise(file: Uint8Array): GivenFile {
+  if (isGenesis(file)) return { kind: 'genesis', bytes: file };
+  if (isStatusFile(file)) return { kind: 'status', bytes: file };
+  const bytes = withoutArmour(file);
+  if (isBracket(bytes)) return { kind: 'bracket', bytes };
+  if (orNull(() => decodeReceipt(bytes)) !== null) return { kind: 'receipt', bytes };
+  if (isToken(bytes)) return { kind: 'token', bytes };
+  return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
+}
+
+function isGenesis(bytes: Uint8Array): boolean {
+  try {
+    decodeSignedGenesis(bytes);
+    return true;
+  } catch (error) {
+    if (error instanceof GenesisError) return false;
+    throw error;
+  }
+}
+
+/** By its content type, so that a token that is altered, or signed with SHA-1, is refused as one and not overlooked. */
+function isToken(bytes: Uint8Array): boolean {
+  const type = oid(oids.timeStampToken);
+  const starts = Array.from({ length: TOKEN_HEAD }, (_, at) => bytes.subarray(at, at + type.length));
+  return bytes[0] === Tag.sequence && starts.some((start) => equalBytes(start, type));
+}
+
+const lacking = (lack: Lack): Finding => ({ is: 'lacking', lack });
+
+const refused = ({
+  codes,
+  message,
+}: {
+  readonly codes: readonly RefusalCode[];
+  readonly message: string;
+}): Finding => ({
+  is: 'refused',
+  codes,
+  message,
+});
+
+const filesOf = ({ files }: Question, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
+  files.filter(({ kind }) => kinds.includes(kind)).map(({ bytes }) => bytes);
+
+/** Never throws, whatever the files hold. */
+export function examine(question: Question): Finding {
+  const count = (...kinds: readonly FileKind[]): number => filesOf(question, ...kinds).length;
+  const audits = count('receipt', 'bracket', 'certificate');
+  // A file that is not understood may be the very one that was meant: a yes for the others would be taken for its own.
+  if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
+  if (audits + count('status') === 0) return lacking('evidence');
+  const isCrowded = count('status') > 0 && audits + count('token') > 0;
+  if (isCrowded || (['genesis', 'certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
+    return lacking('oneOfEach');
+  const [genesisFile] = filesOf(question, 'genesis');
+  if (genesisFile === undefined) return lacking('genesis');
+  const trusted = trustIn(genesisFile, question.published);
+  if ('is' in trusted) return trusted;
+  const [statusFile] = filesOf(question, 'status');
+  if (statusFile === undefined) return examineAudits(question, trusted);
+  const status = verifyStatus(statusFile, trusted);
+  return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
+}
+
+function trustIn(file: Uint8Array, typed: string): Trusted | Finding {
+  const published = typed
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[\s:-]/g, '');
+  if (!/^([0-9a-f]{64})?$/.test(published)) return lacking('readableHash');
+  try {
+    const verified = verifyGenesis(file, nodeVerifier);
+    const hash = hexOf(verified.hash);
+    if (published === '' || published === hash) return { ...verified, isCompared: published !== '' };
+    return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hash}` });
+  } catch (error) {
+    if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });
+    throw error;
+  }
+}
+
+function askedIn(question: Question): Asked | Finding | null {
+  const [token] = filesOf(question, 'token');
+  if (question.at.trim() === '') return token === undefined ? null : { token };
+  if (token !== undefined) return lacking('oneQuestion');
+  try {
+    const at = readInstant(question.at, builtinLeapTable);
+    return { atUtc: { earliest: at, latest: at } };
+  } catch (error) {
+    if (error instanceof WrittenValueError) return lacking('readableMoment');
+    throw error;
+  }
+}
+
+function examineAudits(question: Question, trusted: Trusted): Finding {
+  const asked = askedIn(question);
+  if (asked !== null && 'is' in asked) return asked;
+  const [certificate = null] = filesOf(question, 'certificate');
+  const receipts = filesOf(question, 'receipt');
+  const evidence = filesOf(question, 'receipt', 'bracket');
+  const isOne =
+    evidence.length <= 1 && evidence.length === receipts.length && (asked === null || 'atUtc' in asked);
+  const at = isOne && asked !== null && 'atUtc' in asked ? asked.atUtc.earliest : undefined;
+  const isOwn = (receipt: Uint8Array): boolean =>
+    certificate !== null && equalBytes(decodeReceipt(receipt).certificate, certificate);
+  // A certificate that is given is always verified itself, also beside other evidence.
+  const audit =
+    isOne || certificate !== null
+      ? verifyCertificateBundle(
+          certificate,
+          receipts.find(isOwn) ?? receipts[0] ?? null,
+          trustOfGenesis(trusted.genesis, at),
+          nodeVerifier,
+        )
+      : null;
+  if (audit?.ok === false) return refused(audit);
+  if (asked === null)
+    return isOne && audit !== null ? { is: 'certificate', trusted, audit } : lacking('moment');
+  const judged = judgeMoment(evidence, asked, trustOfGenesis(trusted.genesis), nodeVerifier);
+  return judged.ok ? { is: 'moment', trusted, judged, audit } : refused(judged);
+}

@@ -1,0 +1,51 @@
+/** The words around the answers. */
+
+import { said } from './answer.js';
+
+export const verifyWords = {
+  title: said('Verify a time-audit certificate', '時刻差証明書の検証'),
+  about: said(
+    'This page works without a network. Your files stay on this computer.',
+    'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
+  ),
+  drop: said(
+    'Drop the receipt or bracket and the genesis here, with a time-stamp token if you ask about one.',
+    '受領証またはブラケットと、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
+  ),
+  choose: said('Choose files', 'ファイルを選択'),
+  remove: said('Remove', '外す'),
+  at: said('Moment (optional)', '調べる時点（任意）'),
+  atHint: said(
+    'For example 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
+    '例: 2026-11-24 21:00:00 JST。タイムゾーンを省くと UTC です。',
+  ),
+  published: said('Published hash of the genesis (optional)', '公表されたジェネシスのハッシュ（任意）'),
+  publishedHint: said(
+    'Take it from the TAA, not from whoever gave you the files.',
+    'ファイルの提供者からではなく、TAA の公表資料から転記してください。',
+  ),
+  verify: said('Verify', '検証する'),
+} as const;
+
+export const statusWords = {
+  title: said('Service status', '稼働状況'),
+  check: said(
+    'Your browser has checked the signature, but with a script and a genesis from this same server. To be independent of it, give status.json and your own copy of the genesis to your own copy of verify.html.',
+    '署名はこのブラウザーで確認しましたが、スクリプトとジェネシスは同じサーバーから届いたものです。サーバーに頼らず確かめるには、お手元の verify.html に、status.json とお手元のジェネシスを指定してください。',
+  ),
+  unchecked: said(
+    'Without scripts the signature is not checked.',
+    'スクリプトが無効なため、署名は確認していません。',
+  ),
+} as const;
+
+/** For those who do not see colours. */
+export const toneMarks = { good: '✓', doubt: '!', bad: '✕', plain: '' } as const;
+
+export const brokenWords = [
+  said('This page has failed', 'このページでエラーが発生しました'),
+  said(
+    'That says nothing about the evidence. Verify it with taactl cert verify.',
+    '証拠の真偽とは関係ありません。taactl cert verify で検証してください。',
+  ),
+] as const;

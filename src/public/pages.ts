@@ -1,0 +1,82 @@
+/** The two pages as whole HTML files. Each holds all that it needs, and its policy lets it load and send nothing. */
+
+import { readFileSync } from 'node:fs';
+import { toBase64 } from '../base/base64.js';
+import { bytesOf } from '../base/bytes.js';
+import { sha256 } from '../base/crypto.js';
+import { joined } from './answer.js';
+import { statusWords, verifyWords } from './page-words.js';
+import { statusSentences } from './status-words.js';
+import type { PublicStatus } from './status.js';
+
+const bundled = (name: string): string => readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
+
+const allowed = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
+
+const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
+
+/** @param body markup of this file: nothing that somebody else wrote gets here but as Base64 */
+function page(title: string, scriptName: string, about: string, body: string): string {
+  const [script, style] = [bundled(scriptName), bundled('page.css')];
+  const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
+  return `<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width">
+<title>${title}</title>
+<style>${style}</style>
+</head>
+<body>
+<header>
+<h1 data-words="title">${title}</h1>
+<nav><a href="#en" lang="en">English</a> <a href="#ja" lang="ja">日本語</a></nav>
+${about}
+</header>
+${body}
+<script type="module">${script}</script>
+</body>
+</html>
+`;
+}
+
+const field = (name: 'at' | 'published'): string =>
+  `<div><label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small></div>`;
+
+/** The same bytes for everybody who has this version of the program. */
+export const verifyPage = (): string =>
+  page(
+    verifyWords.title.en,
+    'verify-page.js',
+    '<p data-words="about"></p>',
+    `<main>
+<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>
+<form>
+<div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label></div>
+<ul id="files"></ul>
+<div class="fields">${field('at')}${field('published')}</div>
+<button data-words="verify"></button>
+</form>
+${answer}
+</main>`,
+  );
+
+/** @param signed the file of `status` @param genesis the file, as it was signed */
+export function statusPage(status: PublicStatus, signed: string, genesis: Uint8Array): string {
+  const [state, age] = statusSentences(status);
+  const rest = joined(age, statusWords.unchecked);
+  const plain = (['en', 'ja'] as const).map(
+    (one) => `<div lang="${one}"><h2>${state[one]}</h2><p>${rest[one]}</p></div>`,
+  );
+  return page(
+    statusWords.title.en,
+    'status-page.js',
+    '',
+    `<main data-status="${toBase64(bytesOf(signed))}" data-genesis="${toBase64(genesis)}">
+<noscript>${plain.join('')}</noscript>
+${answer}
+</main>
+<footer hidden><p data-words="check"></p><a href="status.json" download>status.json</a> <a href="verify.html" download>verify.html</a></footer>`,
+  );
+}

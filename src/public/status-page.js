@@ -1,0 +1,23 @@
+// The script of the status page. It shows what it has verified, so nothing there can lie outside the signature.
+/* global document, setInterval */
+
+import { fromBase64 } from '../base/base64.js';
+import { taiFromDate } from '../time/leap-table.js';
+import { inLanguage, show } from './drawing.js';
+import { examine } from './examination.js';
+import { answerOf } from './finding-words.js';
+import { statusWords } from './page-words.js';
+
+const now = () => taiFromDate(Date.now());
+const { dataset } = document.querySelector('main');
+const files = ['genesis', 'status'].map((kind) => ({
+  kind,
+  bytes: fromBase64(dataset[kind]) ?? new Uint8Array(0),
+}));
+const finding = examine({ files, at: '', published: '' });
+const draw = () => show(answerOf(finding, now()));
+
+document.querySelector('footer').hidden = finding.is !== 'status';
+inLanguage(statusWords, draw);
+// A page that stays open goes stale, too.
+setInterval(draw, 1000);

@@ -1,0 +1,118 @@
+/** A verified status in sentences. It says what was, and when; about the present only while it is fresh. */
+
+import { taiFromDate } from '../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../time/types.js';
+import {
+  instant,
+  isolated,
+  joined,
+  said,
+  same,
+  type Answer,
+  type Line,
+  type Said,
+  type Tone,
+} from './answer.js';
+import type { PublicStatus, ServiceState, SiteState, VerifiedStatus } from './status.js';
+
+/** By so much the clock of a visitor may be slow without being remarked on. */
+const SLOW_CLOCK = 300n * NS_PER_S;
+
+const taiOf = (seconds: number): TaiNs => taiFromDate(seconds * 1000);
+const when = (seconds: number): Said => instant(taiOf(seconds));
+
+const serviceWords: Readonly<Record<ServiceState, readonly [Tone, Said]>> = {
+  operating: ['good', said('All sites are in service', 'すべての拠点が稼働しています')],
+  reduced: ['doubt', said('In service, but not at every site', '一部の拠点を除いて稼働しています')],
+  impaired: [
+    'bad',
+    said('No site that measures is known to be in order', '正常に測定している拠点を確認できません'),
+  ],
+  interrupted: ['bad', said('The service is interrupted', 'サービスを停止しています')],
+  ended: ['bad', said('The service has ended', 'サービスは終了しました')],
+  unreachable: ['bad', said('No site answered', 'どの拠点からも応答がありません')],
+};
+
+const siteWords: Readonly<Record<SiteState, readonly [Tone, Said]>> = {
+  measuring: ['good', said('In service: it measures and certifies.', '稼働中。測定と証明を行っています。')],
+  supporting: [
+    'good',
+    said('In service: it keeps a copy of the log.', '稼働中。ログの複製を保持しています。'),
+  ],
+  interrupted: ['doubt', said('Interrupted by order.', '命令により停止中です。')],
+  impaired: ['bad', said('It cannot do all of its work.', '一部の機能が使えません。')],
+  silent: ['bad', said('No answer.', '応答がありません。')],
+};
+
+/** When it was made and how long it holds: for readers whose browser runs no script, too. */
+export function statusSentences({ service, made, stale }: PublicStatus): readonly [state: Said, age: Said] {
+  const [from, until] = [when(made), when(stale)];
+  return [
+    serviceWords[service][1],
+    said(
+      `As of ${from.en}. This is out of date from ${until.en} on.`,
+      `${from.ja}時点の情報です。${until.ja}を過ぎると古い情報になります。`,
+    ),
+  ];
+}
+
+export function statusAnswer(status: VerifiedStatus, now: TaiNs): Answer {
+  const isStale = now >= taiOf(status.stale);
+  const isAhead = now < taiOf(status.made) - SLOW_CLOCK;
+  const isFresh = !isStale && !isAhead;
+  const [title, age] = statusSentences(status);
+  const made = when(status.made);
+  const sites = status.sites.map(({ site, state }): Line => {
+    const [tone, text] = siteWords[state];
+    return { label: same(isolated(site)), text, tone: isFresh ? tone : 'plain' };
+  });
+  const sections = [
+    {
+      heading: isFresh ? said('Sites', '拠点') : said(`Sites, as of ${made.en}`, `拠点（${made.ja}時点）`),
+      lines: sites,
+    },
+    { heading: said('Interruptions', 'サービスの停止'), lines: status.interruptions.map(interruptionLine) },
+    { heading: said('Signature', '署名'), lines: signatureLines(status) },
+  ].filter(({ lines }) => lines.length > 0);
+  if (isFresh) return { tone: serviceWords[status.service][0], title, lead: age, sections };
+  const then = said(`On ${made.en} it said: “${title.en}”.`, `${made.ja}時点では「${title.ja}」でした。`);
+  const unknown = said('How the service stands now is not known.', '現在の稼働状況はわかりません。');
+  return {
+    tone: 'doubt',
+    title: isStale
+      ? said('This status is out of date', 'この情報は古くなっています')
+      : said('This status is dated later than your clock', 'この情報の日時は、お使いの端末の時計より先です'),
+    lead: joined(then, unknown),
+    sections,
+  };
+}
+
+function interruptionLine({ site, from, until, final }: PublicStatus['interruptions'][number]): Line {
+  const [begin, end] = [when(from), until === null ? null : when(until)];
+  return {
+    label: site === null ? said('The whole service', 'サービス全体') : same(isolated(site)),
+    text: final
+      ? said(`Ends for good on ${begin.en}.`, `${begin.ja}をもって終了。`)
+      : said(
+          `From ${begin.en} until ${end?.en ?? 'further notice'}.`,
+          `${begin.ja}から${end === null ? '当面の間' : ` ${end.ja}まで`}。`,
+        ),
+  };
+}
+
+const signatureLines = ({ signer }: VerifiedStatus): readonly Line[] => [
+  {
+    label: said('Signed by', '署名者'),
+    text: said(
+      `${signer.name} (${signer.role}), with a certificate of ${signer.clusterId} that was valid then.`,
+      `${signer.name}（${signer.role}）。署名の時点で有効な ${signer.clusterId} の証明書によります。`,
+    ),
+  },
+  {
+    label: said('What that proves', '証明される範囲'),
+    text: said(
+      'That this key signed the states and times above, as the word of the staff. It does not show whether the signer has been suspended, and it is no evidence about the clock of any TSA.',
+      '上記の状態と日時に、担当者がこの鍵で署名したことだけです。署名者の権限が停止されていないことは示さず、個々の TSA の時計についての証拠でもありません。',
+    ),
+  },
+];

@@ -1,0 +1,77 @@
+/** Both pages as files on a disk, in a real browser without a network. */
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import test from 'ava';
+import { chromium } from 'playwright-core';
+import { statusPage } from '../../src/public/pages.js';
+import { directoryFor } from '../directory-for.js';
+import { taactl } from '../taactl/run.js';
+import { fixture } from '../verify/fixtures.js';
+import { signingCluster } from './signed-status.js';
+
+const PATIENCE_MS = 100_000;
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+function chromiumOnPath(): string {
+  const found = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .map((folder) => join(folder, 'chromium'))
+    .find(existsSync);
+  if (found === undefined) throw new Error('chromium is not on PATH: apt-get install chromium');
+  return found;
+}
+
+test('a browser verifies the golden evidence and a status from a disk, and sends nothing', async (t) => {
+  t.timeout(3 * PATIENCE_MS);
+  const directory = directoryFor(t, 'taa-pages-');
+  const [verifier, index] = [join(directory, 'verify.html'), join(directory, 'index.html')];
+  t.is((await taactl(['cert', 'page', '--out', verifier])).code, 0);
+  const browser = await chromium.launch({
+    executablePath: chromiumOnPath(),
+    args: ['--host-resolver-rules=MAP * ~NOTFOUND'],
+  });
+  t.teardown(() => browser.close());
+  const page = await browser.newPage({ offline: true, locale: 'en-GB' });
+  page.setDefaultTimeout(PATIENCE_MS);
+  const remarks: string[] = [];
+  page.on('request', (request) => request.isNavigationRequest() || remarks.push(request.url()));
+  page.on('console', (line) => remarks.push(line.text()));
+  page.on('pageerror', (error) => remarks.push(error.message));
+  const says = (words: string) => page.locator('main').getByText(words).first().waitFor();
+  const barriers = () =>
+    page.evaluate(`${axe}; axe.run().then(({ violations }) => violations.map(({ id }) => id))`);
+
+  await page.goto(pathToFileURL(verifier).href);
+  const chosen = page.getByLabel('Choose files');
+  await chosen.setInputFiles(['formats/bracket.cbor', 'tokens/rsa.tsr'].map((name) => fixture(name)));
+  await says('The genesis is missing');
+  await chosen.setInputFiles({
+    name: '<img src=x>',
+    mimeType: 'text/plain',
+    buffer: readFileSync(fixture('formats/bracket-genesis.cbor')),
+  });
+  await says('The clock was vouched for, and the TSA was permitted to issue');
+  await says('JP, Example TSA, Unit 1');
+  t.deepEqual(await barriers(), []);
+  await page.getByRole('button', { name: 'Remove: <img src=x>' }).click();
+  await chosen.setInputFiles(fixture('formats/members-genesis.cbor'));
+  await says('Not verified');
+  await page.getByRole('link', { name: '日本語' }).click();
+  await says('検証できませんでした');
+
+  const { genesisFile, status, signed } = signingCluster();
+  writeFileSync(index, statusPage(status, signed(), genesisFile));
+  await page.clock.setFixedTime(status.made * 1000);
+  await page.goto(pathToFileURL(index).href);
+  await says('In service, but not at every site');
+  await says('</script><b>"tokyo"');
+  await page.clock.setFixedTime(status.stale * 1000);
+  await says('This status is out of date');
+  writeFileSync(index, statusPage(status, signed().replace('reduced', 'operating'), genesisFile));
+  await page.reload();
+  await says('This status was altered');
+  t.deepEqual(remarks, []);
+});
