@@ -78,6 +78,7 @@ function memberStatuses(core: NodeCore, raft: RaftStatus): StatusMessage['nodes'
       site,
       kind,
       address,
+      administration: '',
       inForce: view.current.members.some((member) => member.id === id),
       matchIndex: String(seen?.match ?? 0),
       recentlyActive: seen?.recentlyActive ?? false,

@@ -186,6 +186,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
               incarnation: new Uint8Array(16),
               suspect: false,
               address: '',
+              administration: '',
               inForce: true,
               programVersion: '0.1.0',
               supportsVersion: 2,

@@ -55,6 +55,10 @@ export interface NodeStatus {
    * The newest version of the replicated state machine that this program knows; 0 if it never started.
    */
   'supportsVersion'?: (number);
+  /**
+   * Its administration listener, host:port, as it told the called node. Empty for the called node itself, and while it is unknown.
+   */
+  'administration'?: (string);
 }
 
 export interface NodeStatus__Output {
@@ -110,4 +114,8 @@ export interface NodeStatus__Output {
    * The newest version of the replicated state machine that this program knows; 0 if it never started.
    */
   'supportsVersion': (number);
+  /**
+   * Its administration listener, host:port, as it told the called node. Empty for the called node itself, and while it is unknown.
+   */
+  'administration': (string);
 }
