@@ -87,7 +87,8 @@ export async function surroundingOf({ connection }: Connected): Promise<Surround
   const { people } = (await connection.call('ListPeople', {})).value;
   const { nodes } = (await connection.call('GetStatus', {})).value;
   return {
-    people: people.flatMap(({ name, suspended }) => (suspended ? [] : [name])),
+    // Also who is suspended: the cluster refuses that name, which would otherwise pass for that of an outsider.
+    people: people.map(({ name }) => name),
     sites: [...new Set(nodes.map(({ site }) => site))],
   };
 }

@@ -356,6 +356,7 @@ async function serve(
     reload: async () => {
       await renewal.reload();
       daily.again();
+      void compliance.refresh();
     },
     stop: async () => {
       practice.close();
