@@ -7,7 +7,6 @@ import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../compliance/co
 import { gatherTable, type FindRecords } from '../compliance/gather.js';
 import type { Notifier } from '../node/environment.js';
 import type { NodeCore } from '../node/node.js';
-import { ELSEWHERE } from '../register/entry.js';
 import { asked } from '../store/index.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { operatorMessage } from './failure.js';
@@ -22,7 +21,7 @@ const AGAIN_MS = 600_000;
 export interface DueEntry {
   readonly entry: number;
   readonly kind: string;
-  /** A registered name; empty for nobody, or somebody whom only its texts name. */
+  /** A registered name; empty for nobody, somebody who is suspended, or somebody whom only its texts name. */
   readonly responsible: string;
   readonly finding: Finding;
 }
@@ -120,13 +119,15 @@ export class ComplianceWatch {
   }
 }
 
-function dueIn(table: Table, { entries }: ClusterFacts): readonly DueEntry[] {
+function dueIn(table: Table, { entries, people }: ClusterFacts): readonly DueEntry[] {
   const due = new Map<number, DueEntry>();
   for (const { finding } of tasksOf(rowsOf(table))) {
     const entry = entries.find(({ number }) => finding.entries.includes(number));
     if (entry === undefined || due.has(entry.number)) continue;
     const { number, kind } = entry;
-    const responsible = entry.responsible === ELSEWHERE ? '' : (entry.responsible ?? '');
+    // Who has left must not be the only one to hear that a successor is needed.
+    const responsible =
+      people.find(({ name, suspended }) => name === entry.responsible && !suspended)?.name ?? '';
     due.set(number, { entry: number, kind, responsible, finding });
   }
   return [...due.values()];

@@ -60,7 +60,7 @@ export class Documents {
   /** Where the next piece of the first missing document begins. */
   #at = 0;
   #isStoring = false;
-  /** The newest leaf whose documents were looked at, and how many had been erased. */
+  /** The newest leaf whose documents were looked at, and how long the lists were. */
   #seen = { leaf: -1, documents: 0, erased: 0 };
   #askAt = 0n;
   #tidyAt = 0n;
@@ -91,7 +91,7 @@ export class Documents {
   /** @param isCurrent this node has applied what the others have: an older state may call for the erasure of what was added anew */
   tick(isCurrent: boolean): void {
     const now = this.#deps.mono();
-    if (isCurrent) this.#look();
+    if (isCurrent) this.#look(now >= this.#askAt);
     if (now >= this.#askAt) {
       this.#askAt = now + ASK_AGAIN;
       for (const { hashes } of this.#waiting) this.#want(hashes);
@@ -144,11 +144,14 @@ export class Documents {
 
   // ---- what records name ---------------------------------------------------------------------------------------------
 
-  /** The lists only grow at their ends, so that what was looked at is not looked at again. */
-  #look(): void {
+  /**
+   * The lists only grow at their ends, so that what was looked at is not looked at again.
+   * @param isThorough also if they are as long as before: one may have come and one gone
+   */
+  #look(isThorough: boolean): void {
     const { documents, erased } = this.#deps.register();
     const { leaf, ...sizes } = this.#seen;
-    if (documents.size === sizes.documents && erased.size === sizes.erased) return;
+    if (!isThorough && documents.size === sizes.documents && erased.size === sizes.erased) return;
     let newest = leaf;
     for (const document of documents.values()) {
       if (document.leaf <= leaf) continue;

@@ -43,6 +43,8 @@ export class DocumentFiles {
   readonly #directory: string;
   /** Hash → salt, both hexadecimal, of the documents that are whole. */
   readonly #salts = new Map<string, string>();
+  /** Hashes of which there may be parts. Every start erases again all that was ever erased, and must not list the directory for each. */
+  readonly #begun = new Set<string>();
   /** By a record, as far as this is known. */
   #isNamed: (hash: string) => boolean = () => true;
   /** One operation at a time, in the order in which they were asked for. */
@@ -57,7 +59,9 @@ export class DocumentFiles {
     const files = new DocumentFiles(directory);
     for (const name of await readdir(directory)) {
       const [, hash, salt, part] = NAME.exec(name) ?? [];
-      if (hash !== undefined && salt !== undefined && part === undefined) files.#salts.set(hash, salt);
+      if (hash === undefined || salt === undefined) continue;
+      if (part === undefined) files.#salts.set(hash, salt);
+      else files.#begun.add(hash);
     }
     return files;
   }
@@ -150,6 +154,7 @@ export class DocumentFiles {
     }
     if (at !== before || (bytes.length === 0 && before < size)) return before;
     if (at === 0) await this.#requireRoom(size);
+    this.#begun.add(hexOf(hash));
     try {
       await append(path, bytes);
     } catch (error) {
@@ -170,6 +175,7 @@ export class DocumentFiles {
     await rename(path, this.#pathOf(hash, hexOf(salt)));
     await syncDirectory(this.#directory);
     this.#salts.set(hexOf(hash), hexOf(salt));
+    this.#begun.delete(hexOf(hash));
   }
 
   async #requireRoom(size: number): Promise<void> {
@@ -202,7 +208,8 @@ export class DocumentFiles {
 
   async #remove(hash: Uint8Array): Promise<void> {
     const name = hexOf(hash);
-    this.#salts.delete(name);
+    const there = [this.#salts.delete(name), this.#begun.delete(name)];
+    if (!there.includes(true)) return;
     const files = (await readdir(this.#directory)).filter((file) => file.startsWith(`${name}.`));
     for (const file of files) await unlink(join(this.#directory, file)).catch(ignoreAbsent);
     if (files.length > 0) await syncDirectory(this.#directory);

@@ -228,8 +228,8 @@ export const reasons = {
     meaning: 'The command was committed and refused; the refusal is on record.',
     remedy: 'Correct what the message says, and sign a new command.',
   }),
-  DOCUMENT_NOT_TAKEN: call('FAILED_PRECONDITION', 'final', {
-    meaning: 'The node did not store the document, for the reason that the message names.',
+  DOCUMENT_NOT_TAKEN: call('UNAVAILABLE', 'retry', {
+    meaning: 'The node did not store the document, for the reason that the message names; another one may.',
     remedy: 'Remove the cause, and send the document again: what is there of it is not sent twice.',
   }),
   DOCUMENT_NOT_SPREAD: call('UNAVAILABLE', 'retry', {

@@ -112,6 +112,23 @@ test('the paper of a building is green at its site, then amber, then red, with a
   t.deepEqual(watch.last?.due, [], 'another one has taken its place');
 });
 
+test('the entry of somebody who left is told to the others, until a successor is named', async (t) => {
+  const story = new Story();
+  const entry = story.open('training');
+  const watch = new ComplianceWatch(story.look, { notify: () => undefined });
+  t.teardown(() => watch.close());
+  story.order({ command: 'suspendPerson', name: 'olga', reason: 'left' });
+  await watch.refresh();
+  const remedy = [`taactl register change ${entry} --responsible NAME`];
+  t.like(watch.last?.due, [{ entry, responsible: '', finding: { remedy } }]);
+  t.throws(() => story.open('staff-roles'), { message: /ENTRY_NOT_ALLOWED/ });
+  const after = story.cluster.authority.register().entries.get(entry)?.changed ?? 0;
+  const change = { responsible: 'ada' };
+  story.order({ command: 'changeEntry', entry, kind: 'training', after, stage: null, change });
+  await watch.refresh();
+  t.deepEqual(watch.last?.due, []);
+});
+
 const spoiled: Readonly<Record<string, readonly [colour: string, spoil: (story: Story) => void]>> = {
   'is whole': ['green', (story) => story.open('training')],
   'has no file': ['red', (story) => story.open('training', { documents: [] })],

@@ -110,6 +110,37 @@ test('who waits for a majority hears how far the document came, when nobody else
   t.deepEqual(later, { holders: ['n1', 'n2'], needed: 2 });
 });
 
+test('a full disk at one site holds up no order, is told, and gets its documents when there is room', (t) => {
+  const world = new World();
+  const { hash, ...plan } = documentOf('plan', 1000);
+  world.at('n1').store.put(hash, plan, () => undefined);
+  const { store, documents } = world.at('n3');
+  store.isFull = true;
+  t.deepEqual(world.spread(hash, 3), { holders: ['n1', 'n2'], needed: 2 });
+  world.name(hash, 1);
+  world.run(60);
+  t.deepEqual([documents.lacking, documents.problem], [1, 'the disk is full']);
+  store.isFull = false;
+  world.run(10);
+  t.deepEqual([documents.lacking, documents.problem, world.holders(hash)], [0, null, names]);
+});
+
+test('an erasure was overlooked if another document came back at the same moment', (t) => {
+  const world = new World();
+  const [gone, back] = [documentOf('gone', 10), documentOf('back', 10)];
+  const { documents, erased } = world.register;
+  world.at('n1').store.put(gone.hash, gone, () => undefined);
+  world.name(gone.hash, 1);
+  erased.set(hex(back.hash), { hash: back.hash, leaf: 2 });
+  world.run(5);
+  erased.clear();
+  documents.clear();
+  world.name(back.hash, 3);
+  erased.set(hex(gone.hash), { hash: gone.hash, leaf: 4 });
+  world.run(5);
+  t.deepEqual(world.holders(gone.hash), []);
+});
+
 test('an order may be submitted where its document is not: the node fetches it first', (t) => {
   const world = new World();
   const { hash, ...plan } = documentOf('plan', 1000);
