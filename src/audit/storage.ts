@@ -33,6 +33,8 @@ export interface LedgerWrites {
   /** Full tiles: 256 × 32 bytes. */
   readonly tiles: readonly { readonly level: number; readonly index: number; readonly hashes: Uint8Array }[];
   readonly bodies: readonly DetachedBody[];
+  /** Hashes of bodies that leave the disk, after everything else is written. Some may not be there. */
+  readonly erased?: readonly Uint8Array[];
   /** Published checkpoints, as signed notes. */
   readonly checkpoints: readonly { readonly size: TreeSize; readonly note: Uint8Array }[];
   /** They were published long ago, and none of them is spare, however quickly they are written. */

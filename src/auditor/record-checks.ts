@@ -17,7 +17,7 @@ import {
   readMeasurementRecord,
   type MeasurementRecord,
 } from '../verify/audit-records.js';
-import { equalBytes } from '../base/bytes.js';
+import { equalBytes, hexOf } from '../base/bytes.js';
 import { isMap, orNull } from '../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../base/cbor.js';
 import { statesMeasurement } from '../verify/certificate-bundle.js';
@@ -82,6 +82,7 @@ export class RecordChecks {
   /** Measurements without certificate or voiding so far, by device and sequence. */
   readonly #open = new Map<string, OpenAudit>();
   readonly #bodies = new Map<string, LeafIndex>();
+  readonly #erasable = new Set<string>();
   #furtherBodies = 0;
   readonly #members: MembersInLog;
   readonly #devices: DevicesInLog;
@@ -146,6 +147,7 @@ export class RecordChecks {
     this.#byType.set(type, (this.#byType.get(type) ?? 0) + 1);
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
+    this.#followErasures(type, map);
     const overdue = this.#isWhole ? this.#overdue(map) : null;
     const signed = this.#isWhole ? this.#signed(index, type, map) : null;
     return this.#audited(index, leaf, type, map) ?? signed ?? overdue;
@@ -216,6 +218,15 @@ export class RecordChecks {
       this.#period = { from: this.#period?.from ?? to, to };
     }
     if (alarming.has(type)) this.#alarm({ leaf, type, node: typeof node === 'string' ? node : '' });
+  }
+
+  /** Nothing but names and contacts may be missing for that reason. */
+  #followErasures(type: string, map: CborMap): void {
+    const [details, erased] = [map.get('details'), map.get('bodies')];
+    if (type === 'subscriber' && details instanceof Uint8Array) this.#erasable.add(hexOf(details));
+    if (type !== 'subscriberErased' || !Array.isArray(erased)) return;
+    for (const hash of erased)
+      if (hash instanceof Uint8Array && this.#erasable.delete(hexOf(hash))) this.#bodies.delete(hexOf(hash));
   }
 
   #noteBody(index: LeafIndex, hash: CborValue | undefined): void {

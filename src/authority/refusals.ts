@@ -89,6 +89,8 @@ export const refusalReasons = {
   SUBSCRIBER_CHANGED:
     'The details of the subscriber were changed since the signer saw them; look again and sign anew.',
   SUBSCRIBER_INVALID: 'The details are not name, language and contacts of a subscriber.',
+  NOTHING_TO_ERASE:
+    'No earlier name or contact of this subscriber is kept. Those in force are erased only once they were replaced or forgotten.',
   TOO_MANY_SUBSCRIBERS: 'As many subscribers have details as are allowed.',
   NOTICE_UNKNOWN: 'No such notice is owed to the subscriber.',
   PERIOD_NOT_ALLOWED: 'The period ends before it begins, or has passed.',

@@ -6,6 +6,7 @@ import { hexOf } from '../base/bytes.js';
 import { readFields, type Entry, type EntryFields } from '../register/entry.js';
 import { entryKindNames } from '../register/kinds.js';
 import { malformedState } from './errors.js';
+import { bornNames, namesBody, readNames } from './names.js';
 import {
   MAX_DOCUMENTS,
   MAX_ENTRIES,
@@ -15,13 +16,16 @@ import {
 } from './register.js';
 
 /** Absent while nobody has used it. */
-export function registerBody({ last, entries, documents, erased }: RegisterState): CborObject | undefined {
-  if (last === 0 && documents.size === 0 && erased.size === 0) return undefined;
+export function registerBody(register: RegisterState): CborObject | undefined {
+  const { last, entries, documents, erased } = register;
+  const names = namesBody(register.names);
+  if (last === 0 && documents.size === 0 && erased.size === 0 && names === undefined) return undefined;
   return {
     last,
     entries: [...entries.values()].map(entryBody),
     documents: packDocuments(documents),
     erased: packDocuments(erased),
+    names,
   };
 }
 
@@ -78,6 +82,7 @@ export function readRegister(reader: CborReader): RegisterState {
     entries: new Map(entries.map((entry) => [entry.number, entry])),
     documents: readDocuments(reader, 'documents', MAX_DOCUMENTS),
     erased: readDocuments(reader, 'erased', MAX_ERASED),
+    names: reader.optionalMap('names', readNames) ?? bornNames(),
   };
 }
 

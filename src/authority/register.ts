@@ -10,6 +10,7 @@ import type { IncidentCause } from '../register/incidents.js';
 import { entryKinds, firstStage, type EntryKind } from '../register/kinds.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { personNamed } from '../verify/people.js';
+import { bornNames, type NamesState } from './names.js';
 import { refuse, type CommandRefusal } from './refusals.js';
 import type { State } from './state.js';
 import type { Turn } from './turn.js';
@@ -41,6 +42,8 @@ export interface RegisterState {
   readonly documents: Map<string, NamedDocument>;
   /** The same for those that were erased. */
   readonly erased: Map<string, NamedDocument>;
+  /** What else can be erased. */
+  readonly names: NamesState;
 }
 
 export const bornRegister = (): RegisterState => ({
@@ -48,6 +51,7 @@ export const bornRegister = (): RegisterState => ({
   entries: new Map(),
   documents: new Map(),
   erased: new Map(),
+  names: bornNames(),
 });
 
 // ---- entries -------------------------------------------------------------------------------------------------------

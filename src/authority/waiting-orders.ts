@@ -13,6 +13,7 @@ import { sha256 } from '../base/crypto.js';
 import { personNamed, type Person } from '../verify/people.js';
 import { approversOf, mayApprove, signaturesNeeded, type Question } from './approvals.js';
 import { MAX_BODY } from './file-rules.js';
+import { keepNames, noRoomForNames, type KeptNames } from './names.js';
 import {
   detailsOf,
   endedBy,
@@ -26,6 +27,7 @@ import {
   type Submitted,
 } from './orders/index.js';
 import type { Given, Vote } from './orders/kind.js';
+import { decodeDetails } from './subscriber-details.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import { MAX_WAITING, MAX_WAITING_EACH, type State, type WaitingOrder } from './state.js';
 import { RecordTooLong, type Turn } from './turn.js';
@@ -53,7 +55,10 @@ export function propose(
   const question = ask(state, order, false);
   const signatures = signaturesNeeded(question, known, by.name);
   if (approversOf(question, known, by.name).length < signatures - 1) return refuse('TOO_FEW_APPROVERS');
-  const full = noRoomFor(body, by.name, [...state.people.waiting.values()]);
+  const names = namesIn(order, body);
+  const full =
+    noRoomFor(body, by.name, [...state.people.waiting.values()]) ??
+    (names === null ? null : noRoomForNames(state.register.names, names.hash));
   if (full !== null) return full;
   const digest = sha256(signed.statement);
   const until = taiNs(turn.time + WAITS);
@@ -70,9 +75,16 @@ export function propose(
   // Those who approve it must be able to read it.
   const hash = detailsOf(order);
   if (hash !== null) turn.bodies.push({ hash, salt: bodySalt, bytes: body });
+  if (names !== null) keepNames(state.register.names, names);
   state.people.waiting.set(hexOf(digest), { signed, body, bodySalt, leaf, until, approvedBy: [] });
   return accept(leaf);
 }
+
+/** They are kept even if the order is rejected. Nobody has judged the body yet, and evidence must not become erasable by such an order. */
+const namesIn = (order: Order, body: Uint8Array): KeptNames | null =>
+  order.command === 'setSubscriber' && order.details !== null && decodeDetails(body) !== null
+    ? { hash: order.details, subscriber: order.subscriber }
+    : null;
 
 function noRoomFor(body: Uint8Array, by: string, waiting: readonly WaitingOrder[]): CommandOutcome | null {
   if (body.length > MAX_ATTACHED_EACH)

@@ -81,7 +81,7 @@ async function notesBetween({ store }: BackupSource, after: number, end: number)
   return notes;
 }
 
-/** Those that the node has, and no others: one that was erased there is not named any more. */
+/** Those that the node has, except erased ones that it has not removed yet. */
 export async function copyBodies(
   { store, state }: BackupSource,
   writer: BackupWriter,
@@ -89,6 +89,7 @@ export async function copyBodies(
   const names = new Map<string, SaltedName>();
   const take = async (body: DetachedBody): Promise<void> => {
     const { hash, salt, bytes } = body;
+    if (state.authority.register().names.erased.has(hexOf(hash))) return;
     if (!checkBody(body)) throw new LedgerDamagedError(`the body ${hexOf(hash)} is not what its hash says`);
     await writer.put(saltedPath('bodies', body), bytes);
     names.set(hexOf(hash), { hash, salt });

@@ -264,8 +264,11 @@ export class CatchUp {
     this.#fill?.lost(peer);
   }
 
-  /** @param leads whether this node is the one that proposes digests */
-  tick(leads: boolean): void {
+  /**
+   * @param leads whether this node is the one that proposes digests
+   * @param erasure the last entry that erased something: logs and backups can do without what came before once a snapshot holds it
+   */
+  tick(leads: boolean, erasure = 0): void {
     this.#search?.records.tick();
     this.#pull.tick();
     this.#repair?.tick();
@@ -275,7 +278,7 @@ export class CatchUp {
     const { index, bytes, time } = this.#digestAt;
     const isDue = appliedBytes() - bytes >= pace.bytes || environment.mono() - time >= pace.interval;
     // The digest's own entry and its checkpoint are no reason for another.
-    if (isDue && appliedIndex() - index > 3) this.#propose();
+    if (index < erasure || (isDue && appliedIndex() - index > 3)) this.#propose();
   }
 
   stop(): void {

@@ -142,6 +142,14 @@ export class Replica {
       this.#toKeep = { index, encoded: encodeKept(snapshot) };
   }
 
+  /** With an image, so that the ledger has the record that says why they are missing. */
+  erase(erased: readonly Uint8Array[]): void {
+    this.#write(true);
+    this.#store.write({ bundles: [], tiles: [], bodies: [], checkpoints: [], erased }, (error) => {
+      if (error !== null) this.#listener.fatal(error);
+    });
+  }
+
   /** Called now and then: an image for a log that went quiet. */
   tick(): void {
     const news = this.#appliedIndex > this.#imageAt || this.#toKeep !== null;

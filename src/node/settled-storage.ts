@@ -50,6 +50,7 @@ export function settledStorage({ log, ledger, witness, spool }: NodeStorage): Se
       persist: (batch, done) => ask(done, (told) => log.persist(batch, told)),
       read: (from, to, maxBytes, done) => ask(done, (told) => log.read(from, to, maxBytes, told)),
       compact: (to, done) => ask(done, (told) => log.compact(to, told)),
+      retire: (to) => log.retire?.(to),
     },
     ledger: {
       get former() {

@@ -4,12 +4,13 @@
  */
 
 import { isServing } from '../clock/core/peer-relation.js';
-import { nodeId } from '../raft/types.js';
+import { logIndex, nodeId } from '../raft/types.js';
 import type { ClockReading } from '../time/types.js';
 import { memberOf, votersOf } from '../verify/membership.js';
 import { ClockHandover } from './clock-handover.js';
 import { ClockWatch, type ClockChange } from './clock-watch.js';
 import { Denials, HOUR, type Denial } from './denials.js';
+import { Erasures } from './erasures.js';
 import { FormerRemoval } from './former-ledger.js';
 import { impairmentsOf } from './impairments.js';
 import { OwedEntry } from './owed-entry.js';
@@ -21,6 +22,7 @@ export class Upkeep {
   readonly #clockWatch: ClockWatch;
   readonly #clockHandover = new ClockHandover();
   readonly #publicationWatch = new PublicationWatch();
+  readonly #erasures = new Erasures();
   readonly #owedEntry = new OwedEntry();
   readonly #denials: Denials;
   /** Counted in the same way. */
@@ -73,7 +75,15 @@ export class Upkeep {
     this.#watchPublication();
     publication.tick();
     replica.tick();
-    catchUp.tick(isLeader);
+    const { names } = authority.register();
+    catchUp.tick(isLeader, names.erasure?.index);
+    this.#erasures.look({
+      names,
+      publishedSize: publication.publishedSize,
+      isLedgerComplete: catchUp.ledgerComplete,
+      eraseBodies: (hashes) => replica.erase(hashes),
+      giveUpLog: (index) => raft.giveUp(logIndex(index)),
+    });
     this.#node.documents?.tick(caughtUp.isSo);
     if (this.#owedEntry.isDue(authority, isLeader, reading, env.mono())) testimony.checkpoint();
     spool.drain();

@@ -230,5 +230,7 @@ export interface Raft {
    * holds every record since the birth. The log is trimmed no further.
    */
   ledgerPosition(synced: LogIndex, complete: boolean): void;
+  /** Entries up to this applied one hold what must not be kept: they leave the disk as soon as the ledgers allow, with no trail. */
+  giveUp(to: LogIndex): void;
   stop(): void;
 }

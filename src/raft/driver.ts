@@ -168,6 +168,11 @@ class Driver implements Raft {
     this.#enqueue({ kind: 'ledger', synced, complete });
   }
 
+  giveUp(to: LogIndex): void {
+    this.#options.store.retire?.(to);
+    this.#enqueue({ kind: 'giveUp', to });
+  }
+
   stop(): void {
     this.#end();
     this.#questions.end();

@@ -77,4 +77,6 @@ export interface RaftLogStore {
    * and reads of what remains. `done` runs when the space is free. At most one call is outstanding.
    */
   compact(to: LogIndex, done: (error: Error | null) => void): void;
+  /** No copy of an entry up to this one may outlast its compaction. Absent: none ever does. */
+  retire?(to: LogIndex): void;
 }

@@ -68,6 +68,8 @@ export interface Engine {
   iterate(options: IterateOptions, visit: Visit): Promise<void>;
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
+  /** The files written so far are never reused. Absent: this engine reuses none. */
+  retire?(): void;
   /** Absent: this engine cannot tell. */
   loss?(): Loss | null;
   /** Where the disk could not read; zeros were handed over. Absent: this engine fails instead. */
@@ -98,6 +100,8 @@ export interface KeyValueStore {
   /** Removes a range. Not atomic and not durable until the next synced batch; slow (tombstones), so never on a hot path. */
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
+  /** See `Engine.retire`. */
+  retire?(): void;
   /**
    * Waits for pending work; a second call returns the same promise. After a failed write it may never resolve: RocksDB
    * can wait for ever for a flush that a full disk has refused (DBImpl::CloseHelper). `closeAllStores` has a limit.
@@ -231,6 +235,10 @@ class GuardedStore implements KeyValueStore {
 
   compact(range: Required<KeyRange>): Promise<void> {
     return this.#write('a compaction', () => this.#engine.compact(range));
+  }
+
+  retire(): void {
+    this.#engine.retire?.();
   }
 
   get(key: Uint8Array): Promise<Uint8Array | undefined> {

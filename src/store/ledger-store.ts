@@ -204,8 +204,21 @@ class Ledger implements OpenLedger {
     }
     if (index.length > 0) await this.#index.batch(await this.#numbered(index), false);
     if (image !== null) this.#image = image;
+    for (const hash of writes.erased ?? []) await this.#erase(bodyKey(hash));
     if (writes.oldCheckpoints === true) return;
     for (const { size, note } of writes.checkpoints) this.#checkpoints.add(size, note, performance.now());
+  }
+
+  /**
+   * A database only notes that a key is gone; a compaction removes its value. LevelDB spares the last level, so the value must lie in
+   * another table than that note.
+   */
+  async #erase(key: Uint8Array): Promise<void> {
+    if ((await readingLedger(this.#index.get(key))) === undefined) return;
+    const range = { gte: key, lt: Uint8Array.of(...key, 0) };
+    await this.#index.compact(range);
+    await this.#index.batch(await this.#numbered([{ type: 'del', key }]), false);
+    await this.#index.compact(range);
   }
 
   /** After a gap the first write says, too, from which image the node goes on: what is replayed from there takes its place. */

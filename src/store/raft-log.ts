@@ -136,6 +136,7 @@ class RaftLog implements OpenRaftLog {
   #truncation: Promise<void> | null = null;
   #truncations = 0;
   #compaction: Promise<void> | null = null;
+  #retired = 0;
 
   constructor(
     store: KeyValueStore,
@@ -184,6 +185,11 @@ class RaftLog implements OpenRaftLog {
 
   compact(to: LogIndex, done: (error: Error | null) => void): void {
     deliver(this.#compact(to), done);
+  }
+
+  retire(to: LogIndex): void {
+    this.#retired = to;
+    this.#store.retire?.();
   }
 
   async verifyAll(): Promise<{ readonly firstIndex: LogIndex; readonly lastIndex: LogIndex }> {
@@ -313,6 +319,8 @@ class RaftLog implements OpenRaftLog {
     if (to <= this.#marker.index) return;
     const marker = await this.#noting(planTrim(this.#store, this.#marker, to));
     if (marker === null) return;
+    // An earlier trim may have copied such entries into the newest file.
+    if (this.#marker.index < this.#retired) this.#store.retire?.();
     await this.#store.batch([{ type: 'put', key: MARKER_KEY, value: encodeMarker(marker) }], true);
     this.#marker = marker;
     this.#state = trimmedOutline(this.#state, marker);

@@ -141,6 +141,7 @@ export function applyWrites(contents: LedgerContents, writes: LedgerWrites): voi
   for (const { index, leaves } of writes.bundles) contents.bundles.set(index, leaves);
   for (const { level, index, hashes } of writes.tiles) contents.tiles.set(`${level}/${index}`, hashes);
   for (const body of writes.bodies) contents.bodies.set(hexOf(body.hash), body);
+  for (const hash of writes.erased ?? []) contents.bodies.delete(hexOf(hash));
   for (const { size, note } of writes.checkpoints) contents.checkpoints.set(size, note);
   if (writes.image !== undefined) contents.image = writes.image;
   if (writes.origin !== undefined) contents.origin = writes.origin;

@@ -1,5 +1,6 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, orNull, text, uint } from '../../verify/order-fields.js';
+import { keepNames, noRoomForNames } from '../names.js';
 import { accept, refuse } from '../refusals.js';
 import { contactFault, decodeDetails, type SubscriberDetails } from '../subscriber-details.js';
 import { MAX_SUBSCRIBERS, farewell, subscriberIn } from '../subscribers.js';
@@ -39,7 +40,11 @@ export const setSubscriber = orderKind(
       if (fault !== null) return refuse('SUBSCRIBER_INVALID', fault);
       if (!subscribers.has(order.subscriber) && subscribers.size >= MAX_SUBSCRIBERS)
         return refuse('TOO_MANY_SUBSCRIBERS');
+      const { names } = turn.state.register;
+      const full = order.details === null ? null : noRoomForNames(names, order.details);
+      if (full !== null) return full;
       const leaf = record();
+      if (order.details !== null) keepNames(names, { hash: order.details, subscriber: order.subscriber });
       // Which contact is new, the state does not know: each gets what any of them still lacked, rather twice than never.
       const from = order.again ?? (known.contacts.length === 0 ? leaf : Math.min(...known.contacts));
       const contacts = (said?.contacts ?? []).map(() => from);

@@ -37,6 +37,8 @@ export class Compaction {
   /** Own ledger: every record since the birth is there and verified. */
   complete = false;
   floor = logIndex(0);
+  /** Up to here the host wants entries gone, however few they are. */
+  unwanted = logIndex(0);
   /** The store is trimming. */
   running = false;
   #trimmedAt: Nanos;
@@ -83,12 +85,14 @@ export class Compaction {
   /** The index up to which the log is to be trimmed now, or null. */
   due(applied: LogIndex, base: LogIndex, last: LogIndex, now: Nanos): LogIndex | null {
     if (this.running) return null;
-    const to = Math.min(this.synced, this.floor, applied, this.#trailFrom(last));
+    const may = Math.min(this.synced, this.floor, applied, last - 1);
+    const isUrgent = base < this.unwanted && this.unwanted <= may;
+    const to = isUrgent ? may : Math.min(may, this.#trailFrom(last));
     if (to <= base) return null;
     const bytes = this.#bytesUpTo(to) - this.#bytesUpTo(base);
     if (now < this.#heldUntil && bytes < HELD_FACTOR * this.#limits.trimBytes) return null;
     const late = now - this.#trimmedAt >= this.#limits.trimInterval;
-    return late || bytes >= this.#limits.trimBytes ? logIndex(to) : null;
+    return isUrgent || late || bytes >= this.#limits.trimBytes ? logIndex(to) : null;
   }
 
   begun(to: LogIndex, now: Nanos): void {
@@ -128,6 +132,11 @@ export function onLedgerPosition(state: CoreState, synced: LogIndex, complete: b
   const { compaction } = state;
   compaction.synced = synced;
   compaction.complete = complete;
+  compactIfDue(state);
+}
+
+export function onGiveUp(state: CoreState, to: LogIndex): void {
+  state.compaction.unwanted = to;
   compactIfDue(state);
 }
 

@@ -51,6 +51,8 @@ export type Input =
   | { readonly kind: 'applyOn' }
   /** How far the host's ledger is durable, and whether it holds every record since the birth. */
   | { readonly kind: 'ledger'; readonly synced: LogIndex; readonly complete: boolean }
+  /** The front of the log up to here is to go as soon as it may. */
+  | { readonly kind: 'giveUp'; readonly to: LogIndex }
   /** The store has trimmed what `compact` named. */
   | { readonly kind: 'compacted' }
   | { readonly kind: 'transfer'; readonly request: number; readonly target: NodeId | null }

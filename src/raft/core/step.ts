@@ -10,7 +10,7 @@
 import type { Incarnation, LogIndex, NodeId, Term } from '../types.js';
 import { answerPatience, type Nanos } from './config.js';
 import { advanceApplied, applyOn, entriesReadToApply } from './commit.js';
-import { onLedgerPosition } from './compaction.js';
+import { onGiveUp, onLedgerPosition } from './compaction.js';
 import type { MembershipStatus } from '../driver-api.js';
 import type { Effect, Input } from './effects.js';
 import {
@@ -103,6 +103,9 @@ function handle(state: CoreState, input: Input): void {
       return;
     case 'read':
       onRead(state, input.requests);
+      return;
+    case 'giveUp':
+      onGiveUp(state, input.to);
       return;
     case 'ledger':
       onLedgerPosition(state, input.synced, input.complete);

@@ -12,12 +12,12 @@
  * process copies the last frame to the beginning of its first file, before anything builds on it.
  *
  * Files are dropped from the front once the index refers to nothing in them. If it refers to little, that is first written again at the
- * end. A dropped file is reused.
+ * end. A dropped file is reused, unless it was retired because it holds something that was erased.
  */
 
 import { randomBytes } from 'node:crypto';
 import { access, mkdir, readdir, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { StoreError } from '../errors.js';
 import type { Engine, IterateOptions, KeyRange, Loss, OpenOptions, Operation, Visit } from '../kv.js';
@@ -63,6 +63,7 @@ export function journalEngine(location: string): Engine {
     iterate: (options, visit) => journal.iterate(options, visit),
     clear: (range) => journal.clear(range),
     compact: () => journal.compact(),
+    retire: () => journal.retire(),
     loss: () => journal.loss,
     unreadable: () => journal.unreadable,
     settleLoss: () => journal.settleLoss(),
@@ -93,6 +94,8 @@ class Journal {
   /** Null until this process writes. */
   #writing: Writing | null = null;
   #nextFile = 1;
+  /** Files with a lower number are not written any more. */
+  #firstInUse = 0;
   #nextFrame = 1;
   #loss: { readonly what: string; readonly lastFrame: number } | null = null;
   #readOnly = false;
@@ -152,7 +155,12 @@ class Journal {
     await this.#alone(() => this.#write([{ type: 'clear', gte, lt }]));
   }
 
+  retire(): void {
+    this.#firstInUse = this.#nextFile;
+  }
+
   async compact(): Promise<void> {
+    while (this.#isRetired(this.#spares[0])) await this.#remove(this.#spares.shift() as JournalFile);
     const needed = this.#begun;
     for (const file of this.#files.slice()) {
       if (file === this.#writing?.file || !(await this.#alone(() => this.#moveOut(file)))) break;
@@ -187,7 +195,7 @@ class Journal {
   }
 
   async #write(orders: readonly Order[]): Promise<void> {
-    if (this.#writing === null || this.#writing.file.end >= FILE_BYTES)
+    if (this.#writing === null || this.#writing.file.end >= FILE_BYTES || this.#isRetired(this.#writing.file))
       this.#writing = await this.#beginFile({ firstFrame: this.#nextFrame, secret: randomBytes(16) });
     const { file, secret } = this.#writing;
     const { parts, length, changes } = encodeFrame(this.#nextFrame, orders, secret);
@@ -202,7 +210,8 @@ class Journal {
    */
   async #beginFile(head: FileHead, frames?: Buffer): Promise<Writing> {
     const number = this.#nextFile++;
-    const file = this.#spares.shift() ?? (await JournalFile.create(this.#at(number, 'spare')));
+    const spare = this.#isRetired(this.#spares[0]) ? undefined : this.#spares.shift();
+    const file = spare ?? (await JournalFile.create(this.#at(number, 'spare')));
     await file.begin(head);
     if (frames !== undefined) await file.append([frames], frames.length);
     await file.rename(this.#at(number, 'log'));
@@ -238,7 +247,8 @@ class Journal {
 
   /** One file at a time, from the front: if a crash brings some back, there is still no gap. */
   async #giveUp(file: JournalFile, needed: number): Promise<void> {
-    if (file.size < FILE_BYTES || this.#spares.length >= needed) return this.#remove(file);
+    if (file.size < FILE_BYTES || this.#spares.length >= needed || this.#isRetired(file))
+      return this.#remove(file);
     await file.rename(this.#at(this.#nextFile++, 'spare'));
     await syncDirectory(this.#location);
     await Promise.allSettled(this.#reads);
@@ -250,6 +260,14 @@ class Journal {
     await syncDirectory(this.#location);
     await Promise.allSettled(this.#reads);
     await file.close();
+  }
+
+  #isRetired(file: JournalFile | undefined): boolean {
+    return (
+      this.#firstInUse > 0 &&
+      file !== undefined &&
+      Number.parseInt(basename(file.path), 10) < this.#firstInUse
+    );
   }
 
   #at(number: number, kind: 'log' | 'spare'): string {
