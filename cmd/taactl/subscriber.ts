@@ -13,7 +13,7 @@ import {
 } from '../../src/authority/subscriber-details.js';
 import type { Details } from '../../src/operator/ordering.js';
 import type { Subscriber__Output } from '../../src/wire/gen/taa/v1/Subscriber.js';
-import { command, flag, group, needed, optional } from './options.js';
+import { command, flag, group, needed, optional, reason } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { print, wholeNumber, withConnection, type Connected } from './settings.js';
@@ -23,7 +23,7 @@ const subscriberId = needed('opaque id of the subscriber, as its devices are reg
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
-/** Null: it has none, or they were erased. */
+/** Null: it has none. */
 async function detailsOf({ connection }: Connected, hash: Uint8Array): Promise<SubscriberDetails | null> {
   if (hash.length === 0) return null;
   const { value } = await connection.call('GetBody', { hash });
@@ -48,7 +48,7 @@ const set = command(
       .option('email', several('e-mail address that is told; replaces all contacts, and may be given again'))
       .option('webhook', several('URL that is told by signed requests; likewise'))
       .option('again', { type: 'number', describe: 'notices from this number on are sent again' })
-      .option('forget', flag('remove name and contacts; the SDK still tells its devices')),
+      .option('forget', flag('leave it without name and contacts; the SDK still tells its devices')),
   async (flags, session) => {
     const { detailsOf: salted } = await import('../../src/operator/ordering.js');
     const contacts = [
@@ -107,6 +107,18 @@ function requireContacts(contacts: readonly Contact[]): void {
     if (fault !== null) throw usageError(`--${contact.way}: ${JSON.stringify(contact.address)} ${fault}`);
   }
 }
+
+const erase = command(
+  'erase <subscriber>',
+  'erase the names and contacts that a subscriber had before, at every node and for ever',
+  (sub) => sub.positional('subscriber', subscriberId).option('reason', reason),
+  (flags, session) =>
+    submitOrder(flags, session, {
+      command: 'eraseSubscriber',
+      subscriber: flags.subscriber,
+      reason: flags.reason,
+    }),
+);
 
 // ---- list, show ----------------------------------------------------------------------------------------------------
 
@@ -200,6 +212,6 @@ const waitingText = (notices: readonly string[]): string =>
 export const subscriberCommands = group(
   'subscriber',
   'whom the time authority tells what concerns their devices',
-  'set, list, show',
-  [set, list, show],
+  'set, erase, list, show',
+  [set, erase, list, show],
 );

@@ -69,6 +69,10 @@ export const recordTypes = {
     'evidence',
     'Name, language and contacts of a subscriber were replaced; they are in the detached body.',
   ),
+  subscriberErased: info(
+    'evidence',
+    'Earlier names and contacts of a subscriber were erased at every node; the signed order.',
+  ),
   noticeOrder: info(
     'evidence',
     'A person has subscribers told something; the words are in the detached body.',

@@ -161,6 +161,7 @@ test('who may order what', (t) => {
     ...votes,
     ...register,
     'eraseDocument',
+    'eraseSubscriber',
   ]);
   t.deepEqual([...ordersOf('node'), ...ordersOf('client')], []);
   const cluster = new Cluster();

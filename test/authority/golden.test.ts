@@ -74,6 +74,7 @@ test('the golden records hold one of every type but those that only a cluster at
       'orderVote',
       'orderLapsed',
       'subscriber',
+      'subscriberErased',
       'noticeOrder',
       'noticeText',
       'noticesSent',

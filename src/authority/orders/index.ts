@@ -29,6 +29,7 @@ import { compromiseKey } from './compromise-key.js';
 import { deregisterClient } from './deregister-client.js';
 import { enterLeap } from './enter-leap.js';
 import { eraseDocument } from './erase-document.js';
+import { eraseSubscriber } from './erase-subscriber.js';
 import { importCircularT } from './import-circular-t.js';
 import { importCommonView } from './import-common-view.js';
 import type { Given, OrderKind } from './kind.js';
@@ -108,6 +109,7 @@ const kinds = {
   changeEntry,
   closeEntry,
   eraseDocument,
+  eraseSubscriber,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };
