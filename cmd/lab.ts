@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
-import { LabCluster } from '../src/lab/lab-cluster.js';
-import { LAB_POLICY, Laboratory } from '../src/lab/laboratory.js';
+import type { RunningConsole } from '../src/console/server.js';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
+import { Laboratory } from '../src/lab/laboratory.js';
 import { whenNpmEnds } from '../src/lab/npm-watch.js';
 import { shellCommand, shellWord } from '../src/lab/shell-command.js';
 import { operatorMessage } from '../src/host/failure.js';
@@ -84,9 +85,8 @@ export async function laboratory(call: LaboratoryCall): Promise<number> {
   // With the terminal or the pipe that read it, the output is gone, and nobody is left to look at the laboratory.
   process.stdout.on('error', end);
   const directory = args.dir === undefined ? mkdtempSync(join(tmpdir(), 'taa-lab-')) : resolve(args.dir);
-  print(args.once ? 'starting the laboratory …' : 'starting the laboratory (Ctrl-C stops it) …');
   try {
-    return await run(directory, args.once, stop.signal);
+    return await (args.once ? runOnce : runUntilStopped)(directory, stop.signal);
   } catch (error) {
     // Ctrl-C reaches the nodes too, and whatever waits for them fails.
     if (stop.signal.aborted) return args.once ? 1 : 0;
@@ -94,29 +94,60 @@ export async function laboratory(call: LaboratoryCall): Promise<number> {
     return 1;
   } finally {
     if (args.dir === undefined) rmSync(directory, { recursive: true, force: true });
+    if (!args.once && stop.signal.aborted) print(farewell(call.name, args.dir));
+  }
+}
+
+const farewell = (name: string, kept: string | undefined): string =>
+  kept === undefined
+    ? `the laboratory's keys, log and certificates are deleted; to keep them next time: ${name} --dir DIRECTORY`
+    : `the laboratory's keys, log and certificates are kept; to go on with them: ${name} --dir ${shellWord(kept)}`;
+
+async function begin(lab: Laboratory): Promise<void> {
+  await lab.startNodes();
+  welcome(lab.cluster);
+  await lab.startTsas();
+}
+
+/** @returns the exit code */
+async function runOnce(directory: string, stopped: AbortSignal): Promise<number> {
+  const interrupted = once(stopped, 'abort').then(() => 'interrupted');
+  print('starting the laboratory …');
+  const lab = await Laboratory.prepare(directory, print);
+  try {
+    await begin(lab);
+    if ((await Promise.race([lab.firstCertificate(), interrupted])) === 'interrupted') return 1;
+    const report = await lab.report();
+    await lab.close();
+    print(JSON.stringify(report));
+    return report.verified ? 0 : 1;
+  } finally {
+    await lab.close();
   }
 }
 
 /** @returns the exit code */
-async function run(directory: string, endsByItself: boolean, stopped: AbortSignal): Promise<number> {
-  const interrupted = once(stopped, 'abort').then(() => 'interrupted');
-  const cluster = await LabCluster.start({ directory, policy: LAB_POLICY });
-  const shown = new Laboratory(cluster, print);
+async function runUntilStopped(directory: string, stopped: AbortSignal): Promise<number> {
+  const interrupted = once(stopped, 'abort');
+  const { LabTerminal } = await import('./lab-terminal.js');
+  const { startLabConsole } = await import('../src/lab/lab-console.js');
+  const { pages } = await import('../src/console/routes/index.js');
+  const terminal = new LabTerminal(process.stdin, process.stdout);
+  const lab = await Laboratory.prepare(directory, terminal.print);
+  let shown: RunningConsole | undefined;
   try {
-    welcome(cluster);
-    await shown.begin();
-    if (!endsByItself) {
-      await interrupted;
-      print('stopping …');
-      return 0;
-    }
-    const ended = await Promise.race([shown.firstCertificate(), interrupted]);
-    if (ended === 'interrupted') return 1;
-    const report = await shown.report();
-    await shown.close();
-    print(JSON.stringify(report));
-    return report.verified ? 0 : 1;
+    shown = await startLabConsole(lab, pages, terminal);
+    print(`open this in a browser:  ${shown.address}`);
+    print(
+      'starting the laboratory (Ctrl-C stops it); its TSAs are audited every second, and only changes are printed …',
+    );
+    await begin(lab);
+    await interrupted;
+    print('stopping …');
+    return 0;
   } finally {
-    await shown.close();
+    await shown?.close();
+    terminal.close();
+    await lab.close();
   }
 }

@@ -40,7 +40,7 @@ import { readGenesis, requireFits } from './genesis-file.js';
 import { KnownCertificatesFile } from './known-certificates.js';
 import type { LastEnd } from './last-end.js';
 import { IssuingKeys } from './issuing-keys.js';
-import { LeapList, laboratoryLeapList, readLeapList } from './leap-list.js';
+import { inLaboratory, LeapList, readLeapList } from './leap-list.js';
 import { tryListeners } from './listen-trial.js';
 import { coreSnapshot, Metrics } from './metrics.js';
 import { MonthlyReports } from './monthly-reports.js';
@@ -97,8 +97,8 @@ async function openWorld({ config, notifier, lastEnd }: DaemonOptions) {
   // Of the files with the credentials, before they are read.
   const contents = await contentsOf(config);
   const { keys, tls } = openCredentials(config, genesis);
-  const { leapSeconds } = config.clock;
-  const leapList = genesis.lab && leapSeconds === null ? laboratoryLeapList : readLeapList(leapSeconds);
+  const listed = readLeapList(config.clock.leapSeconds);
+  const leapList = genesis.lab ? inLaboratory(listed) : listed;
   const store = await openStore(config, verified, genesisBytes, notifier);
   const howItEnded = lastEnd.begin();
   if (howItEnded !== null)

@@ -33,9 +33,10 @@ export function readLeapList(file: string | null): LeapTable {
 
 /**
  * A laboratory's reference is its own clock, not UTC: no leap second comes to it that this program does not know, however long ago
- * its list has ended.
+ * its list has ended. Any other list counts as it is.
  */
-export const laboratoryLeapList: LeapTable = { ...builtinLeapTable, expiresPosix: 4_000_000_000n };
+export const inLaboratory = (list: LeapTable): LeapTable =>
+  list.hash === builtinLeapTable.hash ? { ...list, expiresPosix: 4_000_000_000n } : list;
 
 const knowledgeOf = (list: LeapTable, { entries }: ApprovedLeap): LeapKnowledge => ({
   list,
@@ -87,7 +88,8 @@ export class LeapList {
     if (stamp === this.#stamp) return false;
     this.#stamp = stamp;
     try {
-      this.#list = readLeapList(this.#file);
+      const read = readLeapList(this.#file);
+      if (read.hash !== this.#list.hash) this.#list = read;
       return true;
     } catch (error) {
       const message = `${(error as Error).message}; the list that was read before stays in use`;

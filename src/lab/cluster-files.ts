@@ -38,6 +38,10 @@ export interface ClusterPlan {
   readonly referencePort: (node: string) => number;
   /** Where a node finds a peer: its peer port, or a proxy in between. */
   readonly peerAddress?: (from: string, to: string) => string;
+  /** The same for the comparison of clocks. */
+  readonly clockAddress?: (from: string, to: string) => string;
+  /** The leap-seconds.list of every node. */
+  readonly leapSeconds?: string | undefined;
   readonly policy: CborMap;
   /** With which the cluster begins: the newest, unless an older program is to take part. */
   readonly stateMachineVersion?: number | undefined;
@@ -240,7 +244,8 @@ function writeConfiguration(plan: ClusterPlan, name: string, genesisFile: string
   const node = plan.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) throw new Error(`no node ${name} in the plan`);
   const own = (port: number): string => `127.0.0.1:${port}`;
-  const addressOf = plan.peerAddress ?? ((_from, to) => own(portsOf(plan, to).peers));
+  const direct = (_from: string, to: string): string => own(portsOf(plan, to).peers);
+  const { peerAddress = direct, clockAddress = direct } = plan;
   const file = join(nodeDirectory(plan, name), 'taad.yaml');
   const text = stringify({
     node: name,
@@ -258,14 +263,15 @@ function writeConfiguration(plan: ClusterPlan, name: string, genesisFile: string
       .filter((peer) => peer.name !== name)
       .map((peer) => ({
         node: peer.name,
-        address: addressOf(name, peer.name),
-        clock: own(portsOf(plan, peer.name).peers),
+        address: peerAddress(name, peer.name),
+        clock: clockAddress(name, peer.name),
       })),
     ...(plan.store === undefined ? {} : { store: plan.store }),
     ...(plan.notices === undefined ? {} : { notices: plan.notices }),
     clock: {
       profile: 'lab',
       sources: [{ name: 'laboratory reference', address: own(plan.referencePort(name)), role: 'reference' }],
+      ...(plan.leapSeconds === undefined ? {} : { leapSeconds: plan.leapSeconds }),
       ...(plan.rhoFloorPpb === undefined ? {} : { rhoFloorPpb: plan.rhoFloorPpb }),
     },
   });

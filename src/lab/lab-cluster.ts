@@ -45,6 +45,10 @@ export interface LabClusterOptions {
   readonly notices?: object;
   /** Where a node dials a peer; tests put a proxy in between. */
   readonly peerAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
+  /** The same for the comparison of clocks. */
+  readonly clockAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
+  /** The leap-seconds.list of every node. */
+  readonly leapSeconds?: string;
   /** Added to the environment of one node's process. */
   readonly nodeEnvironment?: (name: string) => Readonly<Record<string, string>>;
   /** Applied to how each process is started. */
@@ -89,15 +93,27 @@ export class LabCluster {
     this.#connection = this.connect(files.administrator);
   }
 
-  /** Writes the files (or takes those of an earlier run in the same directory) and starts reference and nodes; resolves when all nodes are ready. */
+  /** `prepare`, and the start of all nodes; resolves when they are ready. */
   static async start(options: LabClusterOptions): Promise<LabCluster> {
+    const cluster = await LabCluster.prepare(options);
+    try {
+      await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
+    } catch (error) {
+      await cluster.close();
+      throw error;
+    }
+    return cluster;
+  }
+
+  /** Writes the files (or takes those of an earlier run in the same directory) and starts the reference, but no node. */
+  static async prepare(options: LabClusterOptions): Promise<LabCluster> {
     const outline = readOutline(options.directory);
     const sites = outline?.nodes.map(({ name }) => name) ?? options.sites ?? LAB_SITES;
     const port = outline?.referencePort ?? (await freePorts(1))[0];
     const reference = await startReferenceServer({ port: port as number });
     reference.setOffset(options.ahead ?? 0n);
     const ports = await portsOf(sites, outline);
-    const { peerAddress } = options;
+    const { peerAddress, clockAddress } = options;
     const plan: ClusterPlan = {
       directory: options.directory,
       clusterId: outline?.clusterId ?? laboratoryClusterId(),
@@ -108,16 +124,11 @@ export class LabCluster {
       rhoFloorPpb: options.rhoFloorPpb,
       store: options.store,
       notices: options.notices,
+      leapSeconds: options.leapSeconds,
+      ...(clockAddress === undefined ? {} : { clockAddress: (from, to) => clockAddress(from, to, ports) }),
       ...(peerAddress === undefined ? {} : { peerAddress: (from, to) => peerAddress(from, to, ports) }),
     };
-    const cluster = new LabCluster(options, clusterFiles(plan), ports, reference);
-    try {
-      await Promise.all(sites.map((site) => cluster.startNode(site)));
-    } catch (error) {
-      await cluster.close();
-      throw error;
-    }
-    return cluster;
+    return new LabCluster(options, clusterFiles(plan), ports, reference);
   }
 
   get names(): readonly string[] {
@@ -133,6 +144,10 @@ export class LabCluster {
     const found = this.#processes.get(name);
     if (found === undefined) throw new Error(`${name} was never started`);
     return found;
+  }
+
+  isRunning(name: string): boolean {
+    return this.#processes.get(name)?.running ?? false;
   }
 
   dataDirectory(name: string): string {
@@ -261,6 +276,11 @@ export class LabCluster {
   /** Status as the first node that answers sees it. */
   status(): Promise<{ readonly value: GetStatusResponse__Output; readonly node: string }> {
     return this.#connection.call('GetStatus', {});
+  }
+
+  /** For a process that is about to end, and cannot wait. */
+  killAll(): void {
+    for (const node of this.#processes.values()) node.signal('SIGKILL');
   }
 
   /** Stops everything; may be called again. */

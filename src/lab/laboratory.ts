@@ -3,15 +3,21 @@
  * wrong. Shows what a cluster does for a TSA; proves nothing outside, and says so.
  */
 
-import type { TsaClient } from '../sdk/index.js';
-import { builtinLeapTable } from '../time/leap-table.js';
-import { formatUtc } from '../time/utc-label.js';
-import { NS_PER_MS } from '../time/types.js';
-import { trustOfGenesis, verifyCertificateBundle, type BundleTrust } from '../verify/certificate-bundle.js';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier } from '../base/crypto.js';
+import { signAndSubmit } from '../operator/ordering.js';
+import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
+import { formatUtc } from '../time/utc-label.js';
+import { trustOfGenesis } from '../verify/certificate-bundle.js';
 import { verifyGenesis } from '../verify/genesis.js';
-import { hostClock, type LabCluster, type RegisteredClient } from './lab-cluster.js';
+import { readOutline } from './cluster-files.js';
+import { LabCluster } from './lab-cluster.js';
+import { LabLink } from './lab-link.js';
+import { LabTime } from './lab-time.js';
+import { LabTsa } from './lab-tsa.js';
+import { nodeSight } from './node-sight.js';
+import { answering, CUT_LINK, heldClocks, STOPPED_NODE, type Sight } from './sight.js';
 
 /** What the second TSA's clock is off. */
 const WRONG_BY = 700n * NS_PER_MS;
@@ -19,6 +25,8 @@ const WRONG_BY = 700n * NS_PER_MS;
 const FIRST_CERTIFICATE_TIMEOUT_MS = 60_000;
 /** A clock that takes longer than this has something to say for itself. */
 const CLOCKS_PATIENCE_MS = 10_000;
+/** A start that takes longer may be waiting for a release. */
+const HELD_LOOK_MS = 3_000;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
 
@@ -42,100 +50,137 @@ export interface LaboratoryReport {
 }
 
 export class Laboratory {
-  readonly #cluster: LabCluster;
+  readonly cluster: LabCluster;
+  readonly time: LabTime;
+  readonly link: LabLink;
+  readonly honest: LabTsa;
+  readonly wrong: LabTsa;
+  /** When it was made, and its certificates with it. */
+  readonly createdAt: TaiNs;
+  /** Whether the clock of the second TSA shows the true time. */
+  isTsaRight = false;
   readonly #print: (line: string) => void;
-  readonly #clients: TsaClient[] = [];
-  readonly #trust: BundleTrust;
-  #certificates = 0;
-  /** A certificate does not verify, or is of the TSA whose clock is wrong. */
-  #isRefuted = false;
 
-  constructor(cluster: LabCluster, print: (line: string) => void) {
-    this.#cluster = cluster;
+  private constructor(cluster: LabCluster, time: LabTime, link: LabLink, print: (line: string) => void) {
+    this.cluster = cluster;
+    this.time = time;
+    this.link = link;
     this.#print = print;
-    this.#trust = trustOfGenesis(verifyGenesis(cluster.files.genesis, nodeVerifier).genesis);
+    const { genesis } = verifyGenesis(cluster.files.genesis, nodeVerifier);
+    this.createdAt = genesis.createdAt;
+    const label = (instant: TaiNs): string => formatUtc(instant, time.table);
+    const around = { trust: trustOfGenesis(genesis), label, print };
+    this.honest = new LabTsa('tsa-honest', around);
+    this.wrong = new LabTsa('tsa-wrong', around);
+  }
+
+  /** Its files and its reference; nothing else runs yet. The caller closes it. */
+  static async prepare(directory: string, print: (line: string) => void): Promise<Laboratory> {
+    // Refuses the directory of another program, before anything is written there.
+    readOutline(directory);
+    const time = await LabTime.open(directory);
+    const link = await LabLink.between(...CUT_LINK);
+    try {
+      const { peerAddress, clockAddress } = link;
+      const options = {
+        directory,
+        policy: LAB_POLICY,
+        leapSeconds: time.listFile,
+        peerAddress,
+        clockAddress,
+      };
+      const cluster = await LabCluster.prepare(options);
+      time.serveBy(cluster.reference);
+      return new Laboratory(cluster, time, link, print);
+    } catch (error) {
+      await link.close();
+      throw error;
+    }
+  }
+
+  /** Resolves when all are ready. A clock that an earlier run left in quarantine would never be, and is released. */
+  async startNodes(): Promise<void> {
+    const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
+    const isReady = ready.then(() => true);
+    while (!(await Promise.race([isReady, delay(HELD_LOOK_MS, false, { ref: false })]))) {
+      // Without a leader so far: the next look tries again.
+      const released = await this.releaseClocks('the laboratory starts again').catch(() => []);
+      if (released.length > 0) this.#print(`released the clocks of ${released.join(', ')}, which were held`);
+    }
   }
 
   /** Registers and starts the two TSAs. */
-  async begin(): Promise<void> {
+  async startTsas(): Promise<void> {
     await this.#clocks();
+    const { cluster, time } = this;
     const [honest, wrong] = await Promise.all([
-      this.#cluster.register('tsa-honest'),
-      this.#cluster.register('tsa-wrong'),
+      cluster.register(this.honest.sight.name),
+      cluster.register(this.wrong.sight.name),
     ]);
-    this.#startTsa(honest, null);
-    // A clock of its own, disciplined by nobody: the host's time and 700 ms.
-    this.#startTsa(wrong, WRONG_BY);
+    const software = 'taa laboratory';
+    this.honest.run(cluster.connectTsa(honest, { software }));
+    // A clock of its own, disciplined by nobody.
+    const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));
+    this.wrong.run(cluster.connectTsa(wrong, { software, clock: { timescale: 'tai', now } }));
   }
 
   /** A node does not audit before its clock is synchronised; to be refused is nothing that a newcomer should see first. */
   async #clocks(): Promise<void> {
     const deadline = performance.now() + CLOCKS_PATIENCE_MS;
-    for (const node of this.#cluster.names) {
+    for (const node of this.cluster.names) {
       const isSynchronised = async (): Promise<boolean> =>
-        (await this.#cluster.statusOf(node)).clockState === 'CLOCK_STATE_SYNCHRONISED';
-      while (!(await isSynchronised()) && performance.now() < deadline)
-        await new Promise((resolve) => setTimeout(resolve, 50));
+        (await this.cluster.statusOf(node)).clockState === 'CLOCK_STATE_SYNCHRONISED';
+      while (!(await isSynchronised()) && performance.now() < deadline) await delay(50);
     }
   }
 
   /** The honest TSA's first certificate that verifies. @throws Error when there is none in time */
-  async firstCertificate(timeoutMs = FIRST_CERTIFICATE_TIMEOUT_MS): Promise<void> {
-    const [honest] = this.#clients;
-    await honest?.permitted(timeoutMs);
+  firstCertificate(timeoutMs = FIRST_CERTIFICATE_TIMEOUT_MS): Promise<void> {
+    return this.honest.permitted(timeoutMs);
   }
 
+  async sight(): Promise<Sight> {
+    const { cluster } = this;
+    const nodes = await Promise.all(cluster.names.map((name) => nodeSight(cluster, name)));
+    const positions = {
+      isNodeStopped: !cluster.isRunning(STOPPED_NODE),
+      isLinkCut: this.link.isCut,
+      isTsaRight: this.isTsaRight,
+      isReferenceMoved: this.time.referenceError !== 0n,
+    };
+    return { positions, nodes, honest: this.honest.sight, wrong: this.wrong.sight };
+  }
+
+  /** The administrator's order for each clock that waits for one. @returns their nodes */
+  async releaseClocks(reason: string): Promise<readonly string[]> {
+    const held = heldClocks(await this.sight());
+    const { operator, files } = this.cluster;
+    for (const clock of held)
+      await signAndSubmit(operator, files.administrator, {
+        command: 'releaseClock',
+        clock,
+        what: 'latch',
+        reason,
+      });
+    return held;
+  }
+
+  /** Of a run in which no lever was pulled. */
   async report(): Promise<LaboratoryReport> {
-    const { value } = await this.#cluster.status();
+    const { value } = await this.cluster.status();
+    const [honest, wrong] = [this.honest.sight.certificates, this.wrong.sight.certificates];
     return {
-      certificates: this.#certificates,
+      certificates: honest + wrong,
       logSize: Number(value.logSize),
       leader: value.leader,
-      verified: this.#certificates > 0 && !this.#isRefuted,
+      verified: honest > 0 && wrong === 0 && this.honest.unverified === 0,
     };
   }
 
+  /** May be called again. */
   async close(): Promise<void> {
-    await Promise.all(this.#clients.map((client) => client.close()));
-    await this.#cluster.close();
+    await Promise.all([this.honest.close(), this.wrong.close()]);
+    await this.cluster.close();
+    await this.link.close();
   }
-
-  #startTsa(registered: RegisteredClient, wrongBy: bigint | null): void {
-    const client = this.#cluster.connectTsa(registered, {
-      software: 'taa laboratory',
-      ...(wrongBy === null ? {} : { clock: hostClock(wrongBy) }),
-    });
-    this.#clients.push(client);
-    this.#watch(registered.name, client, wrongBy !== null);
-  }
-
-  #watch(name: string, client: TsaClient, wrong: boolean): void {
-    client.on('certificate', (certificate) => {
-      this.#certificates += 1;
-      // Checked again as an auditor would: offline, from the genesis alone.
-      const { ok } = verifyCertificateBundle(null, certificate.receipt, this.#trust, nodeVerifier);
-      if (wrong || !ok) this.#isRefuted = true;
-      this.#print(
-        `${formatUtc(certificate.measuredAt, builtinLeapTable)}  ${name}  certificate ${certificate.sequence} by ${certificate.node}: ` +
-          `TSA − reference in [${milliseconds(certificate.low)}, ${milliseconds(certificate.high)}] ms`,
-      );
-    });
-    client.on('verdict', ({ node, outcome }) => {
-      if (outcome.verdict === 'pass') return;
-      const bounds =
-        outcome.sequence === 0 && outcome.low === outcome.high
-          ? ''
-          : ` TSA − reference in [${milliseconds(outcome.low)}, ${milliseconds(outcome.high)}] ms`;
-      this.#print(
-        `${' '.repeat(30)}  ${name}  ${outcome.verdict} by ${node} (${outcome.reason})${bounds}; may not issue`,
-      );
-    });
-    client.on('error', (error) => this.#print(`${' '.repeat(30)}  ${name}  ${error.message}`));
-  }
-}
-
-function milliseconds(ns: bigint): string {
-  const negative = ns < 0n;
-  const micros = (negative ? -ns : ns) / 1000n;
-  return `${negative ? '-' : '+'}${micros / 1000n}.${(micros % 1000n).toString().padStart(3, '0')}`;
 }

@@ -18,7 +18,7 @@ const HOST = '127.0.0.1';
 export const kissCodes = [null, 'RATE', 'DENY', 'RSTR'] as const;
 
 /** Memory that the server's thread reads with every answer, so that a change takes effect immediately. */
-export const CONTROLS = { offset: 0, kiss: 1 } as const;
+export const CONTROLS = { offset: 0, kiss: 1, leap: 2 } as const;
 
 export interface ReferenceWorkerData {
   readonly controls: BigInt64Array;
@@ -39,7 +39,7 @@ export interface ReferenceServerOptions {
 }
 
 export class ReferenceServer {
-  readonly #controls = new BigInt64Array(new SharedArrayBuffer(16));
+  readonly #controls = new BigInt64Array(new SharedArrayBuffer(24));
   readonly #base = readWallSharply();
   readonly #key: NtpKey | null;
   #port: number;
@@ -58,6 +58,11 @@ export class ReferenceServer {
   /** Shifts the timescale immediately, to `ns` from the one that was set at the start. */
   setOffset(ns: bigint): void {
     Atomics.store(this.#controls, CONTROLS.offset, ns);
+  }
+
+  /** Announces a leap second before this midnight, and inserts it as NTP servers do: 23:59:59 comes twice. @param midnight POSIX ns */
+  setLeap(midnight: bigint | null): void {
+    Atomics.store(this.#controls, CONTROLS.leap, midnight ?? 0n);
   }
 
   setKiss(code: (typeof kissCodes)[number]): void {

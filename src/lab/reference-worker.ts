@@ -13,6 +13,7 @@ import {
 } from '../clock/core/ntp-packet.js';
 import { macIsGood, makeMac } from '../clock/mac.js';
 import { readMono } from '../clock/monotonic.js';
+import { NS_PER_S } from '../time/types.js';
 import {
   CONTROLS,
   kissCodes,
@@ -29,8 +30,14 @@ const ROOT_DISPERSION = 1;
 const { controls, base, host, port, key } = workerData as ReferenceWorkerData;
 const socket = createSocket('udp4');
 
+const LEAP_INSERT = 1;
+
 /** POSIX nanoseconds of this timescale. */
-const now = (): bigint => readMono() + base + Atomics.load(controls, CONTROLS.offset);
+function now(): bigint {
+  const counted = readMono() + base + Atomics.load(controls, CONTROLS.offset);
+  const midnight = Atomics.load(controls, CONTROLS.leap);
+  return midnight !== 0n && counted >= midnight ? counted - NS_PER_S : counted;
+}
 
 function answer(bytes: Uint8Array, from: RemoteInfo): void {
   const received = now();
@@ -43,7 +50,7 @@ function answer(bytes: Uint8Array, from: RemoteInfo): void {
   if (keyed && !macIsGood(key, decoded.covered, decoded.mac)) return;
   const kiss = kissCodes[Number(Atomics.load(controls, CONTROLS.kiss))] ?? null;
   const header = encodeNtp({
-    leap: 0,
+    leap: received < Atomics.load(controls, CONTROLS.leap) ? LEAP_INSERT : 0,
     version,
     mode: MODE_SERVER,
     stratum: kiss === null ? 1 : 0,

@@ -6,7 +6,7 @@ import { LeapKeeper } from '../../src/clock/core/leap-keeper.js';
 import { freshMemory } from '../../src/clock/core/memory.js';
 import { effectiveTable, nearLeap, nextPossibleLeap } from '../../src/clock/core/leap-policy.js';
 import { profiles } from '../../src/clock/core/profile.js';
-import { laboratoryLeapList } from '../../src/host/leap-list.js';
+import { inLaboratory } from '../../src/host/leap-list.js';
 import { builtinLeapTable, posixNsFromTai, withLeap } from '../../src/time/leap-table.js';
 import type { LeapTable } from '../../src/time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
@@ -536,7 +536,7 @@ test('a passed doubt is settled by another list', (t) => {
 test('a laboratory works for as long as there are computers to run it, whatever list this program was built with', (t) => {
   const world = new SimulatedWorld({
     seed: 12,
-    table: laboratoryLeapList,
+    table: inLaboratory(builtinLeapTable),
     start: at('2036-12-31T23:30:00Z'),
   });
   untilServing(world);

@@ -89,6 +89,8 @@ test.serial(
     const { code, output } = await ended(again);
     t.is(code, 0, output);
     t.true(sequence > 1, `the audits are numbered on, not from 1 again: ${sequence}`);
+    t.regex(output, /^open this in a browser: +http:\/\/127\.0\.0\.1:\d+\/#token=/);
+    t.true(output.endsWith(`are kept; to go on with them: npm start -- --dir ${directory}\n`), output);
     t.deepEqual(processesOf(directory), [], 'no process is left behind');
     rmSync(directory, { recursive: true });
   },
@@ -109,6 +111,7 @@ test.serial(
     process.kill(-(laboratory.pid as number), 'SIGINT');
     const { code, output } = await end;
     t.is(code, 0, output);
+    t.regex(output, /are deleted; to keep them next time: npm start -- --dir DIRECTORY\n$/);
     t.deepEqual(readdirSync(temporary), []);
     t.deepEqual(processesOf(temporary), []);
     rmSync(temporary, { recursive: true });

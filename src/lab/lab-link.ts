@@ -1,0 +1,78 @@
+/** A line between two nodes that can be cut. All that they say to each other goes through it: consensus over TCP, their clocks over UDP. */
+
+import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
+import type { NodePorts } from './cluster-files.js';
+import { LinkProxy } from './link-proxy.js';
+
+const HOST = '127.0.0.1';
+
+type Ports = ReadonlyMap<string, NodePorts>;
+
+/** What one node sends to instead of the other. */
+interface End {
+  readonly from: string;
+  readonly to: string;
+  readonly stream: LinkProxy;
+  readonly datagrams: Socket;
+}
+
+export class LabLink {
+  readonly #ends: End[] = [];
+  /** Chosen after the line is laid. */
+  #ports: Ports = new Map();
+  #isCut = false;
+
+  static async between(one: string, other: string): Promise<LabLink> {
+    const link = new LabLink();
+    await link.#lay(one, other);
+    await link.#lay(other, one);
+    return link;
+  }
+
+  async #lay(from: string, to: string): Promise<void> {
+    const portOf = (node: string): number | null => this.#ports.get(node)?.peers ?? null;
+    const datagrams = createSocket('udp4');
+    datagrams.bind(0, HOST);
+    await once(datagrams, 'listening');
+    datagrams.on('message', (bytes, { port }) => {
+      const onward = portOf(port === portOf(to) ? from : to);
+      // One that cannot be sent is lost, as on any line.
+      if (!this.#isCut && onward !== null) datagrams.send(bytes, onward, HOST, () => undefined);
+    });
+    this.#ends.push({ from, to, datagrams, stream: await LinkProxy.start(() => portOf(to)) });
+  }
+
+  readonly peerAddress = (from: string, to: string, ports: Ports): string =>
+    this.#address(from, to, ports, ({ stream }) => stream.port);
+
+  readonly clockAddress = (from: string, to: string, ports: Ports): string =>
+    this.#address(from, to, ports, ({ datagrams }) => datagrams.address().port);
+
+  #address(from: string, to: string, ports: Ports, portOf: (end: End) => number): string {
+    this.#ports = ports;
+    const end = this.#ends.find((each) => each.from === from && each.to === to);
+    return `${HOST}:${end === undefined ? (ports.get(to) as NodePorts).peers : portOf(end)}`;
+  }
+
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
+  cut(): void {
+    this.#isCut = true;
+    for (const { stream } of this.#ends) stream.cut();
+  }
+
+  mend(): void {
+    this.#isCut = false;
+    for (const { stream } of this.#ends) stream.heal();
+  }
+
+  async close(): Promise<void> {
+    for (const { stream, datagrams } of this.#ends.splice(0)) {
+      datagrams.close();
+      await stream.close();
+    }
+  }
+}

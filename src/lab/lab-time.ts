@@ -1,0 +1,121 @@
+/**
+ * The true time of a laboratory, which its reference serves and its TSAs' own clocks count: the host's, until a leap second is wanted. That
+ * can only end a month, so the laboratory skips the days until then, and stays ahead. Both are kept in its directory, because a node never
+ * serves a time before one that it has served.
+ */
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bytesOf } from '../base/bytes.js';
+import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
+import {
+  builtinLeapTable,
+  nextLeap,
+  NTP_TO_POSIX_S,
+  parseLeapTable,
+  posixNsFromTai,
+  taiMinusUtcAt,
+  withLeap,
+  type LeapTable,
+} from '../time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
+import { nextMonthPosix } from '../time/utc-label.js';
+import { hostClock } from './lab-cluster.js';
+import type { ReferenceServer } from './reference-server.js';
+
+const SOURCE = 'the laboratory';
+/** The end of its own lists, in 2096: nobody else announces leap seconds here. POSIX seconds. */
+const NEVER = 4_000_000_000n;
+
+/** As IERS writes a leap-seconds.list, without the explanations. */
+export function leapListOf({ updatedPosix, expiresPosix, entries, hash }: LeapTable): Uint8Array {
+  const lines = [
+    `#$\t${updatedPosix + NTP_TO_POSIX_S}`,
+    `#@\t${expiresPosix + NTP_TO_POSIX_S}`,
+    ...entries.map(({ posixSeconds, taiMinusUtc }) => `${posixSeconds + NTP_TO_POSIX_S}\t${taiMinusUtc}`),
+    `#h\t${hash.replace(/.{8}(?=.)/g, '$& ')}`,
+  ];
+  return bytesOf(`${lines.join('\n')}\n`);
+}
+
+/** The list with one more inserted second, at the first end of a month that is free and comes after `earliest`. */
+export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {
+  const last = table.entries.at(-1) ?? table.entries[0];
+  const after = earliest > last.sinceTai ? earliest : last.sinceTai;
+  const midnight = nextMonthPosix(posixNsFromTai(after, table) / NS_PER_S);
+  return withLeap(table, midnight, last.taiMinusUtc + 1, NEVER, SOURCE);
+}
+
+const host = hostClock();
+
+export class LabTime {
+  /** The nodes read it, and again whenever it changes. */
+  readonly listFile: string;
+  readonly #aheadFile: string;
+  #table = builtinLeapTable;
+  #ahead = 0n;
+  #referenceError = 0n;
+  #reference: ReferenceServer | null = null;
+
+  private constructor(directory: string) {
+    this.listFile = join(directory, 'leap-seconds.list');
+    this.#aheadFile = join(directory, 'ahead');
+  }
+
+  static async open(directory: string): Promise<LabTime> {
+    await makeDirectory(directory);
+    const time = new LabTime(directory);
+    const kept = (file: string): string | null => (existsSync(file) ? readFileSync(file, 'latin1') : null);
+    const list = kept(time.listFile);
+    const table = list === null ? null : parseLeapTable(list, SOURCE);
+    time.#ahead = BigInt(kept(time.#aheadFile) ?? 0);
+    // A copy of the built-in list may be that of an older program.
+    await time.install(table?.expiresPosix === NEVER ? table : builtinLeapTable);
+    return time;
+  }
+
+  get table(): LeapTable {
+    return this.#table;
+  }
+
+  /** Reference − true time. Unit: ns. */
+  get referenceError(): bigint {
+    return this.#referenceError;
+  }
+
+  now(): TaiNs {
+    return taiNs((host.now() as TaiNs) + this.#ahead);
+  }
+
+  serveBy(reference: ReferenceServer): void {
+    this.#reference = reference;
+    this.#setReference();
+  }
+
+  falsifyReference(error: bigint): void {
+    this.#referenceError = error;
+    this.#setReference();
+  }
+
+  async install(table: LeapTable): Promise<void> {
+    await writeFileAtomically(this.listFile, leapListOf(table));
+    this.#table = table;
+    this.#setReference();
+  }
+
+  async skipTo(instant: TaiNs): Promise<void> {
+    const ahead = this.#ahead + instant - this.now();
+    await writeFileAtomically(this.#aheadFile, bytesOf(`${ahead}\n`));
+    this.#ahead = ahead;
+    this.#setReference();
+  }
+
+  /** The reference counts POSIX seconds from the host's: the leap seconds that only the laboratory has had are taken off. */
+  #setReference(): void {
+    const now = this.now();
+    const own = taiMinusUtcAt(now, this.#table) - taiMinusUtcAt(taiNs(now - this.#ahead), builtinLeapTable);
+    const next = nextLeap(this.#table, now);
+    this.#reference?.setLeap(next === null ? null : posixNsFromTai(next.at, this.#table));
+    this.#reference?.setOffset(this.#ahead - BigInt(own) * NS_PER_S + this.#referenceError);
+  }
+}

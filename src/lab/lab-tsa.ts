@@ -1,0 +1,112 @@
+/** A TSA of the laboratory: a program with the SDK. It is audited every second, and says a line only when the outcome changes. */
+
+import { nodeVerifier } from '../base/crypto.js';
+import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
+import type { TaiNs } from '../time/types.js';
+import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate-bundle.js';
+import type { SeenCertificate, TsaSight } from './sight.js';
+
+const UNDATED = ' '.repeat(30);
+
+export interface TsaSurroundings {
+  readonly trust: BundleTrust;
+  readonly label: (instant: TaiNs) => string;
+  readonly print: (line: string) => void;
+}
+
+/** Hears of every audit while it is set. */
+export interface TsaWitness {
+  readonly certificate: (certificate: SeenCertificate) => void;
+  readonly refusal: (reason: string) => void;
+}
+
+export class LabTsa {
+  readonly #around: TsaSurroundings;
+  #client: TsaClient | null = null;
+  #sight: TsaSight;
+  #unverified = 0;
+  /** Outcomes and errors that were printed since the last change between passing and not passing. */
+  readonly #told = new Set<string>();
+  witness: TsaWitness | null = null;
+
+  constructor(name: string, around: TsaSurroundings) {
+    this.#around = around;
+    const counts = { interruptions: 0, certificates: 0, decisions: 0 };
+    this.#sight = { name, mayIssue: false, isStopped: false, certificate: null, decided: null, ...counts };
+  }
+
+  get sight(): TsaSight {
+    return this.#sight;
+  }
+
+  /** Certificates that an auditor would refuse. */
+  get unverified(): number {
+    return this.#unverified;
+  }
+
+  run(client: TsaClient): void {
+    this.#client = client;
+    client.on('certificate', (certificate) => this.#certified(certificate));
+    client.on('verdict', (verdict) => this.#judged(verdict));
+    client.on('error', ({ code, message, retryable }) => {
+      // Once it has been audited, it finds another node by itself, and what comes of that is told.
+      if (!retryable || this.#sight.decisions === 0) this.#tell(code, UNDATED, message);
+    });
+    client.on('state', ({ interlock }) => {
+      const { open } = interlock;
+      const isStopped = !interlock.open && interlock.code === 'STOPPED';
+      const { mayIssue, interruptions } = this.#sight;
+      this.#saw({ mayIssue: open, isStopped, interruptions: interruptions + (mayIssue && !open ? 1 : 0) });
+    });
+  }
+
+  /** @throws SdkError if it may not issue by then */
+  async permitted(timeoutMs: number): Promise<void> {
+    await this.#client?.permitted(timeoutMs);
+  }
+
+  async close(): Promise<void> {
+    await this.#client?.close();
+  }
+
+  #saw(change: Partial<TsaSight>): void {
+    this.#sight = { ...this.#sight, ...change };
+  }
+
+  #certified({ sequence, serial, node, measuredAt, low, high, receipt }: VerifiedCertificate): void {
+    // Checked again as an auditor would: offline, from the genesis alone.
+    const checked = verifyCertificateBundle(null, receipt, this.#around.trust, nodeVerifier);
+    if (!checked.ok) this.#unverified += 1;
+    const taiMinusUtc = checked.ok ? checked.statement.measuredAt.taiMinusUtc : null;
+    const certificate = { sequence, serial, node, measuredAt, taiMinusUtc, receivedMs: performance.now() };
+    this.#saw({ certificate, certificates: this.#sight.certificates + 1 });
+    this.witness?.certificate(certificate);
+    const text = `certificate ${sequence} by ${node}: ${difference(low, high)}`;
+    this.#tell('pass', this.#around.label(measuredAt), text);
+  }
+
+  #judged({ node, outcome: { verdict, reason, sequence, low, high } }: VerdictEvent): void {
+    if (verdict !== 'inconclusive')
+      this.#saw({ decided: { passed: verdict === 'pass', low, high }, decisions: this.#sight.decisions + 1 });
+    if (verdict === 'pass') return;
+    this.witness?.refusal(reason);
+    const bounds = sequence === 0 && low === high ? '' : ` ${difference(low, high)}`;
+    this.#tell(`${verdict} ${reason}`, UNDATED, `${verdict} by ${node} (${reason})${bounds}; may not issue`);
+  }
+
+  #tell(what: string, when: string, text: string): void {
+    if (this.#told.has(what)) return;
+    if (what === 'pass' || this.#told.has('pass')) this.#told.clear();
+    this.#told.add(what);
+    this.#around.print(`${when}  ${this.#sight.name}  ${text}`);
+  }
+}
+
+const difference = (low: bigint, high: bigint): string =>
+  `TSA − reference in [${milliseconds(low)}, ${milliseconds(high)}] ms`;
+
+function milliseconds(ns: bigint): string {
+  const negative = ns < 0n;
+  const micros = (negative ? -ns : ns) / 1000n;
+  return `${negative ? '-' : '+'}${micros / 1000n}.${(micros % 1000n).toString().padStart(3, '0')}`;
+}

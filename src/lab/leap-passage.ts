@@ -1,0 +1,88 @@
+/** What was seen while a laboratory went through a leap second, and whether that was right. Pure. */
+
+import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../time/types.js';
+import { answering, answerOf, offsetMsOf, type SeenCertificate, type Sight } from './sight.js';
+import { listOf, type Words } from './words.js';
+
+/** Far above what a measurement is uncertain by, far below a second. */
+const SLIP_MS = 250;
+
+export interface LeapPassage {
+  readonly table: LeapTable;
+  /** The midnight after the inserted second. */
+  readonly leap: LeapEntry;
+  /** With a certificate and a decided audit of the last seconds of the month. */
+  readonly before: Sight;
+  /** With both from after the reference was heard again. */
+  readonly after: Sight;
+  /** Of the honest TSA, from the last one in `before` on. */
+  readonly certificates: readonly SeenCertificate[];
+  /** Audits of that TSA that were refused because of the leap second. */
+  readonly refused: number;
+  /** A clock that was read within the inserted second; a busy machine may miss that. */
+  readonly reading: { readonly node: string; readonly tai: TaiNs } | null;
+  /** Nodes whose record of the insertion is in the log. */
+  readonly recorded: readonly string[];
+}
+
+export const isInserted = ({ sinceTai }: LeapEntry, instant: TaiNs): boolean =>
+  instant >= sinceTai - NS_PER_S && instant < sinceTai;
+
+/** By how much the clocks of the nodes moved against one that knows no leap seconds, and just counts on. */
+export function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPassage): number {
+  if (before.decided === null || after.decided === null) return Number.NaN;
+  return Math.abs(offsetMsOf(after.decided) - offsetMsOf(before.decided));
+}
+
+/** Empty if all went rightly. */
+export const faultsOf = (passage: LeapPassage): readonly Words[] => [
+  ...clockFaults(passage),
+  ...certificateFaults(passage),
+];
+
+function clockFaults(passage: LeapPassage): readonly Words[] {
+  const { before, after, leap, recorded } = passage;
+  const faults: Words[] = [];
+  const check = (holds: (node: string, epoch: number) => boolean, say: (nodes: Words) => Words): void => {
+    const others = answering(before).flatMap(({ name, epoch }) => (holds(name, epoch) ? [] : [name]));
+    if (others.length > 0) faults.push(say(listOf(others)));
+  };
+  check(
+    (node, epoch) => answerOf(after, node)?.epoch === epoch,
+    ({ en, ja }) => ({ en: `The clock of ${en} was disrupted.`, ja: `${ja}の時計が中断しました。` }),
+  );
+  check(
+    (node) => answerOf(after, node)?.time?.taiMinusUtc === leap.taiMinusUtc,
+    ({ en, ja }) => ({
+      en: `The clock of ${en} does not say TAI − UTC = ${leap.taiMinusUtc} s.`,
+      ja: `${ja}の時計が TAI − UTC = ${leap.taiMinusUtc} 秒を示していません。`,
+    }),
+  );
+  check(
+    (node) => recorded.includes(node),
+    ({ en, ja }) => ({
+      en: `The log has no record of it by ${en}.`,
+      ja: `${ja}による記録がログにありません。`,
+    }),
+  );
+  const slip = slipMsOf(passage);
+  if (!(slip < SLIP_MS))
+    faults.push({
+      en: `The clocks slipped by ${slip.toFixed(0)} ms.`,
+      ja: `時計が ${slip.toFixed(0)} ms ずれました。`,
+    });
+  return faults;
+}
+
+function certificateFaults({ certificates, table, leap }: LeapPassage): readonly Words[] {
+  return certificates.flatMap(({ sequence, measuredAt, taiMinusUtc }) => {
+    if (taiMinusUtc === null)
+      return { en: `Certificate ${sequence} does not verify.`, ja: `証明書 ${sequence} は検証できません。` };
+    if (!isInserted(leap, measuredAt) && taiMinusUtc === taiMinusUtcAt(measuredAt, table)) return [];
+    return {
+      en: `Certificate ${sequence} is dated wrongly.`,
+      ja: `証明書 ${sequence} の日時が誤っています。`,
+    };
+  });
+}

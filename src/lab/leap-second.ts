@@ -1,0 +1,175 @@
+/**
+ * Takes a running laboratory through a leap second, as a TAA goes through one: a new leap-seconds.list is approved and installed, and the
+ * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { LogReader } from '../operator/log-reader.js';
+import { detailsOf, signAndSubmit } from '../operator/ordering.js';
+import type { LeapEntry, LeapTable } from '../time/leap-table.js';
+import { NS_PER_S, taiNs } from '../time/types.js';
+import { formatUtc } from '../time/utc-label.js';
+import { recordOf } from '../verify/audit-records.js';
+import { leapListOf, withNextLeap } from './lab-time.js';
+import type { Laboratory } from './laboratory.js';
+import { isInserted, type LeapPassage } from './leap-passage.js';
+import {
+  allRunning,
+  answering,
+  answerOf,
+  certificateSince,
+  decidedSince,
+  heldClocks,
+  recordsIn,
+  type SeenCertificate,
+  type Sight,
+} from './sight.js';
+import { listOf, type Words } from './words.js';
+
+const LOOK_MS = 250;
+/** Seconds before the leap second at which the laboratory arrives. If a busy machine is not ready by then, the next month gives it more. */
+const LEADS_S = [15n, 45n, 135n] as const;
+/** Until then the clocks do not use the reference, which cannot name these instants. */
+const UNHEARD = 6n * NS_PER_S;
+/** The certificates of a laboratory last a year. */
+const LAST_LEAP = 330n * 86_400n * NS_PER_S;
+
+export interface LeapWatcher {
+  /** Each step, when it is done. */
+  readonly tell: (step: Words) => void;
+  readonly signal: AbortSignal;
+}
+
+/** False once the laboratory has skipped so many months that its certificates would end. */
+export const hasRoomForLeap = ({ time, createdAt }: Laboratory): boolean =>
+  lastOf(withNextLeap(time.table, time.now())).sinceTai < createdAt + LAST_LEAP;
+
+const lastOf = ({ entries }: LeapTable): LeapEntry => entries.at(-1) ?? entries[0];
+
+/** It waits as long as the laboratory takes. @throws the reason of the signal; RpcError if an order fails */
+export async function passLeapSecond(lab: Laboratory, watcher: LeapWatcher): Promise<LeapPassage> {
+  await until(lab, watcher.signal, ({ honest }) => honest.mayIssue);
+  for (const seconds of LEADS_S) {
+    const lead = seconds * NS_PER_S;
+    const table = withNextLeap(lab.time.table, taiNs(lab.time.now() + lead));
+    await announce(lab, table, watcher);
+    const before = await approach(lab, lastOf(table), lead, watcher);
+    if (before !== null) return cross(lab, table, before, watcher);
+    watcher.tell({
+      en: 'This machine was too busy to issue a certificate before that midnight, so the next month is tried.',
+      ja: 'このマシンの負荷が高く、月末までに証明書を発行できなかったため、翌月末でやり直します。',
+    });
+  }
+  throw new Error('no certificate was issued in the minutes before any of three leap seconds');
+}
+
+async function until(
+  lab: Laboratory,
+  signal: AbortSignal,
+  holds: (sight: Sight) => boolean | Promise<boolean>,
+): Promise<Sight> {
+  for (;;) {
+    signal.throwIfAborted();
+    const sight = await lab.sight();
+    if (await holds(sight)) return sight;
+    await delay(LOOK_MS);
+  }
+}
+
+async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: LeapWatcher): Promise<void> {
+  const { operator, files } = lab.cluster;
+  const details = detailsOf(leapListOf(table));
+  const order = { command: 'approveLeapTable', details: details.hash, source: table.source } as const;
+  await signAndSubmit(operator, files.administrator, order, details);
+  await lab.time.install(table);
+  await until(lab, signal, (sight) => allRunning(sight, ({ leapList }) => leapList === table.hash));
+  const day = formatUtc(taiNs(lastOf(table).sinceTai - 1n), table).slice(0, 10);
+  tell({
+    en: `The administrator approved a list with a leap second at the end of ${day} (UTC), and the nodes have it.`,
+    ja: `${day}（UTC）の最後にうるう秒を入れる一覧を管理者が承認し、各ノードに配置しました。`,
+  });
+}
+
+/** Null if the leap second came before all was in order. */
+async function approach(
+  lab: Laboratory,
+  leap: LeapEntry,
+  lead: bigint,
+  { tell, signal }: LeapWatcher,
+): Promise<Sight | null> {
+  const begins = leap.sinceTai - NS_PER_S;
+  const arrival = taiNs(begins - lead);
+  await lab.time.skipTo(arrival);
+  tell({
+    en: `The laboratory skipped to ${lead / NS_PER_S} s before it; from now on its calendar is ahead of this computer’s, as the nodes will warn.`,
+    ja: `実験環境の日時をその ${lead / NS_PER_S} 秒前まで進めました。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
+  });
+  const isLate = (): boolean => lab.time.now() >= begins;
+  const held: string[] = [];
+  const arrived = await until(lab, signal, async (sight) => {
+    // To a clock the skip is a jump of the reference, and the third within an hour puts it into quarantine.
+    if (heldClocks(sight).length > 0)
+      held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
+    return isLate() || allRunning(sight, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
+  });
+  if (held.length > 0) tell(released(lab.cluster.names.filter((name) => held.includes(name))));
+  const before = await until(lab, signal, (sight) => isLate() || isAuditedSince(arrived, sight));
+  return isLate() ? null : before;
+}
+
+function released(nodes: readonly string[]): Words {
+  const { en, ja } = listOf(nodes);
+  return {
+    en: `That jump was one too many for the clocks of ${en}: the administrator released them.`,
+    ja: `この時刻の飛びで${ja}の時計が止まったため、管理者が解除しました。`,
+  };
+}
+
+const isAuditedSince = (earlier: Sight, sight: Sight): boolean =>
+  allRunning(sight, ({ clock }) => clock === 'serving') &&
+  certificateSince(earlier, sight.honest) !== null &&
+  decidedSince(earlier.wrong, sight.wrong) !== null;
+
+async function cross(
+  lab: Laboratory,
+  table: LeapTable,
+  before: Sight,
+  { signal }: LeapWatcher,
+): Promise<LeapPassage> {
+  const leap = lastOf(table);
+  const certificates: SeenCertificate[] =
+    before.honest.certificate === null ? [] : [before.honest.certificate];
+  let refused = 0;
+  let reading: LeapPassage['reading'] = null;
+  lab.honest.witness = {
+    certificate: (certificate) => void certificates.push(certificate),
+    refusal: (reason) => void (refused += reason === 'NEAR_LEAP_SECOND' ? 1 : 0),
+  };
+  try {
+    const past = await until(lab, signal, (sight) => {
+      for (const { name, time } of answering(sight))
+        if (time !== null && isInserted(leap, time.tai)) reading ??= { node: name, tai: time.tai };
+      return lab.time.now() > leap.sinceTai + UNHEARD && allRunning(sight, () => true);
+    });
+    // Only a sample from after midnight can show that a clock has missed the second.
+    const heard = await until(lab, signal, (sight) =>
+      allRunning(sight, ({ name, samples }) => samples > (answerOf(past, name)?.samples ?? 0)),
+    );
+    const after = await until(lab, signal, (sight) => isAuditedSince(heard, sight));
+    const recorded = await insertedBy(lab, before, after);
+    return { table, leap, before, after, certificates, refused, reading, recorded };
+  } finally {
+    lab.honest.witness = null;
+  }
+}
+
+async function insertedBy({ cluster }: Laboratory, before: Sight, after: Sight): Promise<readonly string[]> {
+  const range = { start: recordsIn(before), end: recordsIn(after), limit: 256, newest: false };
+  const found = await new LogReader(cluster.operator).find({ filter: { type: 'leapCheck' }, ...range });
+  return found.flatMap(({ leaf }) => {
+    const record = recordOf(leaf);
+    const node = record?.get('node');
+    const isInsertion = record?.get('phase') === 'executed' && record.get('change') === 1;
+    return isInsertion && typeof node === 'string' ? [node] : [];
+  });
+}

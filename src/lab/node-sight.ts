@@ -1,0 +1,44 @@
+/** Asks one node of a laboratory what `taactl status` and `taactl clock status` would. */
+
+import { taiNs } from '../time/types.js';
+import type { GetClockResponse__Output as Clock } from '../wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output as Status } from '../wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '../wire/rpc-error.js';
+import type { LabCluster } from './lab-cluster.js';
+import type { NodeAnswer, NodeSight } from './sight.js';
+
+const ANSWER_MS = 3_000;
+
+export async function nodeSight(cluster: LabCluster, name: string): Promise<NodeSight> {
+  if (!cluster.isRunning(name)) return { name, isRunning: false, answer: null };
+  try {
+    const [status, clock] = await cluster.ask(name, (connection) =>
+      Promise.all([connection.call('GetStatus', {}, ANSWER_MS), connection.call('GetClock', {}, ANSWER_MS)]),
+    );
+    return { name, isRunning: true, answer: answerOf(status.value, clock.value) };
+  } catch (error) {
+    if (error instanceof RpcError) return { name, isRunning: true, answer: null };
+    throw error;
+  }
+}
+
+function answerOf(status: Status, clock: Clock): NodeAnswer {
+  const { state, now } = clock;
+  const serves = state === 'CLOCK_STATE_SYNCHRONISED' || state === 'CLOCK_STATE_HOLDOVER';
+  const mayBeHeld = !serves && state !== 'CLOCK_STATE_UNSYNCHRONISED' && state !== 'CLOCK_STATE_ACQUIRING';
+  return {
+    leader: status.leader,
+    term: Number(status.term),
+    records: Number(status.logSize),
+    isWell: status.impairments.length === 0,
+    clock: serves ? 'serving' : mayBeHeld && clock.toSynchronisationNs === '-1' ? 'held' : 'searching',
+    epoch: Number(clock.epoch),
+    samples: Number(clock.acceptedSamples),
+    time:
+      serves && now !== null ? { tai: taiNs(BigInt(now.bestTaiNs)), taiMinusUtc: now.taiMinusUtcS } : null,
+    leapList: clock.leapStatus?.tableHash ?? '',
+    hears: clock.clockPeers
+      .filter(({ silent, answered }) => !silent && answered !== '0')
+      .map(({ name }) => name),
+  };
+}
