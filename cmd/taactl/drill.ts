@@ -61,9 +61,22 @@ const siteLoss = command(
   },
 );
 
+const leapSecond = command(
+  'leap-second',
+  'take a laboratory of this program, on this machine, through 23:59:60; the cluster only gets the entry',
+  (sub) =>
+    sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
+  async (flags, session) => {
+    const withinMs = millisecondsOf(flags.within);
+    const { holdDrill } = await import('./drill-entry.js');
+    const { leapSecondDrill } = await import('./drill-leap-second.js');
+    await holdDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
+  },
+);
+
 export const drillCommands = group(
   'drill',
   'drills that do the real thing, and leave their protocol in the register',
-  'restore, stop, site-loss',
-  [restore, stop, siteLoss],
+  'restore, stop, site-loss, leap-second',
+  [restore, stop, siteLoss, leapSecond],
 );
