@@ -5,6 +5,7 @@ import type { NodeCore } from '../../src/node/node.js';
 import { DiskWatch } from '../../src/host/disk-space.js';
 import { ServedNode } from '../../src/host/served-node.js';
 import type { NodeDoors } from '../../src/rpc/doors.js';
+import { fakeHistory } from '../history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
 
 export function doorsOf({ core }: SmallNode): NodeDoors {
@@ -27,10 +28,7 @@ export function doorsOf({ core }: SmallNode): NodeDoors {
     clocks: { warnings: [] },
     notices: { warnings: [] },
     serving: { impairment: null },
-    history: {
-      audits: () => Promise.reject(new Error('nobody asks')),
-      records: () => Promise.reject(new Error('nobody asks')),
-    },
+    history: fakeHistory([]),
   });
   served.close();
   disk.close();
