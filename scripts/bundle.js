@@ -20,6 +20,7 @@ const entries = {
   'public/bundles/verify-page': 'public/verify-page.js',
   'public/bundles/status-page': 'public/status-page.js',
   'public/bundles/page': 'public/page.css',
+  'console/view/log/verifier': 'console/record-proof.ts',
 };
 
 const licence = readFileSync(join(root, 'node_modules', '@noble', 'curves', 'LICENSE'), 'utf8');

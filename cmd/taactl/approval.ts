@@ -7,15 +7,13 @@ import { taiNs } from '../../src/time/types.js';
 import type { WaitingOrder__Output } from '../../src/wire/gen/taa/v1/WaitingOrder.js';
 import { utc } from './durations.js';
 import { command, flag, group, needed, optional, reason } from './options.js';
-import { changesOf, type Change } from './order-changes.js';
-import { consequencesOf } from './order-checks.js';
-import { fileFields, statementFields, type Fields } from './order-text.js';
+import type { Fields } from './order-text.js';
 import { submitOrder } from './orders.js';
-import { textsNamedBy } from './register-steps.js';
 import { CliError, exitCodes } from './outcome.js';
-import { attachedTo, proposalAt, type Proposal } from './proposal.js';
-import { print, wholeNumber, withConnection, type Connected } from './settings.js';
+import type { Proposal } from './proposal.js';
+import { print, withConnection, type Connected } from './settings.js';
 import { renderFields, renderTable } from './table.js';
+import { approvalOf, endingOf, seen, textOf } from './votes.js';
 import { missingOf } from './waiting.js';
 
 const order = {
@@ -57,38 +55,6 @@ const list = command(
 );
 
 // ---- what is to be signed ------------------------------------------------------------------------------------------
-
-interface Seen {
-  readonly proposal: Proposal;
-  readonly statement: Fields;
-  readonly changes: readonly Change[];
-  readonly file: Uint8Array | null;
-  readonly attached: Fields;
-}
-
-async function seen({ connection }: Connected, number: number): Promise<Seen> {
-  const proposal = await proposalAt(connection, wholeNumber('ORDER', number, 0));
-  const file = await attachedTo(connection, proposal.order);
-  const isMissing = file === null && 'details' in proposal.order && proposal.order.details !== null;
-  return {
-    proposal,
-    statement: statementFields(proposal.statement),
-    changes: await changesOf(connection, proposal.order),
-    file,
-    attached: isMissing
-      ? [['attached file', 'no node shows it; ask whoever gave the order']]
-      : file === null
-        ? await textsNamedBy(connection, proposal.order)
-        : await fileFields(proposal.order, file),
-  };
-}
-
-const textOf = ({ proposal, statement, changes, attached }: Seen): Fields => [
-  ['given by', `${proposal.signer}, with the key SHA-256 ${proposal.signerKey}`],
-  ...statement,
-  ...attached,
-  ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
-];
 
 const show = command(
   'show <order>',
@@ -145,16 +111,6 @@ async function save(path: string, file: Uint8Array | null): Promise<void> {
 
 // ---- votes ---------------------------------------------------------------------------------------------------------
 
-/** @throws CliError if it is not what the person has seen */
-function requireSeen({ leaf, sha256 }: Proposal, digest: string): void {
-  if (digest.toLowerCase() === sha256) return;
-  throw new CliError(
-    exitCodes.verificationFailed,
-    'OTHER_ORDER',
-    `--sha256 is not that of order ${leaf} as this node shows it; look again: taactl approval show ${leaf}`,
-  );
-}
-
 const approve = command(
   'approve <order>',
   'sign an order that somebody else gave; the last signature that it needs carries it out',
@@ -169,13 +125,9 @@ const approve = command(
       flags,
       session,
       async (connected) => {
-        await connected.connection.askNewest();
-        const found = await seen(connected, flags.order);
-        const { proposal, file } = found;
-        requireSeen(proposal, flags.sha256);
-        const consequences = await consequencesOf(connected, session, proposal.order, file, flags.force);
-        says = [...textOf(found), ...consequences];
-        return { command: 'approveOrder', waiting: new Uint8Array(Buffer.from(proposal.sha256, 'hex')) };
+        const approval = await approvalOf(connected, session, flags);
+        says = approval.notes;
+        return approval.order;
       },
       null,
       () => Promise.resolve(says),
@@ -193,11 +145,10 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) 
       return submitOrder(
         flags,
         session,
-        async ({ connection }) => {
-          const proposal = await proposalAt(connection, wholeNumber('ORDER', flags.order, 0));
-          ended = [['ended', `${proposal.order.command}, given by ${proposal.signer}`]];
-          const waiting = new Uint8Array(Buffer.from(proposal.sha256, 'hex'));
-          return { command: name, waiting, reason: flags.reason };
+        async (connected) => {
+          const ending = await endingOf(connected, name, flags);
+          ended = ending.notes;
+          return ending.order;
         },
         null,
         () => Promise.resolve(ended),

@@ -25,18 +25,20 @@ export function withSource<T>(
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) return withCopy(flags.dataDir, work);
-  return withConnection(flags, session, async ({ connection }) => {
-    await connection.askNewest();
-    const log = new LogReader(connection);
-    const facts = await factsAt(connection);
-    // After the state, so that the log has every record that the state names.
-    const end = await log.size();
-    return work({
-      facts,
-      find: (question) => patiently(() => log.find({ ...question, end, newest: true })),
-      evidence: () => evidenceAt(connection, log),
-    });
-  });
+  return withConnection(flags, session, async ({ connection }) => work(await sourceAt(connection)));
+}
+
+export async function sourceAt(connection: Connection): Promise<Source> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const facts = await factsAt(connection);
+  // After the state, so that the log has every record that the state names.
+  const end = await log.size();
+  return {
+    facts,
+    find: (question) => patiently(() => log.find({ ...question, end, newest: true })),
+    evidence: () => evidenceAt(connection, log),
+  };
 }
 
 const PAUSE_MS = 250;

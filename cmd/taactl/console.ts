@@ -1,7 +1,7 @@
 /** `taactl console`: the cluster in a browser, with the person's own certificate. */
 
 import { command } from './options.js';
-import { print, wholeNumber, withConnection, type Session } from './settings.js';
+import { print, resolveFlags, wholeNumber, withConnection, type Session } from './settings.js';
 
 export const consoleCommand = command(
   'console',
@@ -18,9 +18,10 @@ export const consoleCommand = command(
     const port = wholeNumber('--port', flags.port, 0, 65_535);
     return withConnection(flags, session, async (reach) => {
       const { startConsole } = await import('../../src/console/server.js');
-      const { pages } = await import('../../src/console/routes/index.js');
+      const { consolePages } = await import('./console-pages.js');
       const { openInBrowser } = await import('../../src/console/opener.js');
       const { terminalOn } = await import('./console-terminal.js');
+      const pages = consolePages(resolveFlags(flags, session).genesis);
       const terminal = terminalOn(process.stdin, session.stderr);
       try {
         const running = await startConsole({ reach, terminal, pages, port });

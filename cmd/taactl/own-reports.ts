@@ -70,8 +70,7 @@ export function requireSigned(
 export async function ownReport(
   connected: Connected,
   wanted: WantedReport,
-  flags: GlobalFlags,
-  session: Session,
+  trusted: () => Promise<Genesis>,
 ): Promise<SignedReport & VerifiedReport> {
   const { connection } = connected;
   await ownReports(connected, wanted.subscriber);
@@ -80,10 +79,10 @@ export async function ownReport(
     formatMonth(wanted.month),
     wanted.number ?? 0,
   );
-  return { ...signed, ...requireSigned(signed, wanted, await trustedGenesis(connected, flags, session)) };
+  return { ...signed, ...requireSigned(signed, wanted, await trusted()) };
 }
 
-async function trustedGenesis({ connection }: Connected, flags: GlobalFlags, session: Session) {
+export async function trustedGenesis({ connection }: Connected, flags: GlobalFlags, session: Session) {
   const given = resolveFlags(flags, session).genesis;
   if (given !== undefined) return readGenesisFile(given).genesis;
   session.stderr.write(

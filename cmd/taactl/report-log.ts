@@ -8,6 +8,7 @@ import type { ReadBody } from '../../src/report/log-names.js';
 import type { Month } from '../../src/time/month.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import type { DirectoryLog } from '../../src/auditor/directory-log.js';
+import type { Connection } from '../../src/operator/connection.js';
 import { withConnection, type GlobalFlags, type Session } from './settings.js';
 
 export interface Reports {
@@ -30,20 +31,22 @@ export async function withReports<T>(
     const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
     return withDirectoryLog(flags.dataDir, async (log) => work(await reportsOf(log)));
   }
+  return withConnection(flags, session, async ({ connection }) => work(await reportsAt(connection)));
+}
+
+export async function reportsAt(connection: Connection): Promise<Reports> {
+  await connection.askNewest();
   const { LogReader } = await import('../../src/operator/log-reader.js');
-  return withConnection(flags, session, async ({ connection }) => {
-    await connection.askNewest();
-    const { fetchDocument } = await import('../../src/operator/documents.js');
-    const { withFoundRecords } = await import('./found-records.js');
-    const reader = new LogReader(connection);
-    const scanned = await reportsOf(reader);
-    return work({
-      ...scanned,
-      upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
-      // Whatever keeps it back, the report can still be derived.
-      document: (hash) => fetchDocument(connection, hash).catch(() => null),
-    });
-  });
+  const { fetchDocument } = await import('../../src/operator/documents.js');
+  const { withFoundRecords } = await import('./found-records.js');
+  const reader = new LogReader(connection);
+  const scanned = await reportsOf(reader);
+  return {
+    ...scanned,
+    upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
+    // Whatever keeps it back, the report can still be derived.
+    document: (hash) => fetchDocument(connection, hash).catch(() => null),
+  };
 }
 
 async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Promise<Reports> {

@@ -2,16 +2,15 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import { equalBytes, hexOf } from '../../src/base/bytes.js';
-import { decodeReport, reportHash } from '../../src/report/core/format.js';
-import type { DerivedReport } from '../../src/report/derive.js';
+import { decodeReport } from '../../src/report/core/format.js';
 import { formatMonth, parseMonth, type Month } from '../../src/time/month.js';
 import { languages } from '../../src/authority/subscriber-details.js';
 import { command, group, needed, optional } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
-import { ownNames, ownReport, ownReports, requireSigned, type WantedReport } from './own-reports.js';
-import type { FileWanted } from './report-file.js';
-import { reportsIn, withReports, type Reports, type ReportRecord } from './report-log.js';
+import { ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
+import { derivedAgain, differs, fileNameOf, fromLog, fromNode, recordWanted } from './report-get.js';
+import { reportsIn, withReports } from './report-log.js';
 import {
   asksAsSubscriber,
   print,
@@ -94,39 +93,6 @@ const wantedIn = (flags: {
   number: flags.number === undefined ? null : wholeNumber('--number', flags.number, 1),
 });
 
-/** @throws CliError if there is none */
-async function recordWanted(log: Reports, { subscriber: of, month: on, number: wanted }: WantedReport) {
-  const all = (await reportsIn(log)).filter((each) => each.subscriber === of && each.month === on);
-  const found = wanted === null ? all.at(-1) : all.find((each) => each.number === wanted);
-  if (found !== undefined) return found;
-  const which = wanted === null || all.length === 0 ? 'no report' : `no report of number ${wanted}`;
-  throw new CliError(
-    exitCodes.failed,
-    'NOT_FOUND',
-    `${of} has ${which} on ${formatMonth(on)}; taactl report list shows what is on record, and taactl policy show on which day reports are made`,
-  );
-}
-
-/** Derives it anew from the log up to the leaf that the record names. */
-async function derivedAgain(log: Reports, record: ReportRecord): Promise<DerivedReport> {
-  const { deriveReport } = await import('../../src/report/derive.js');
-  const derived = await deriveReport(log.upTo(record.size), record);
-  if (typeof derived !== 'string') return derived;
-  throw new CliError(
-    exitCodes.verificationFailed,
-    'REPORT_DIFFERS',
-    `nothing can be derived for ${record.subscriber} on ${formatMonth(record.month)} from this log, but a report is on record at leaf ${record.leaf}`,
-  );
-}
-
-const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash'>): CliError =>
-  new CliError(
-    exitCodes.verificationFailed,
-    'REPORT_DIFFERS',
-    `the log gives a report with the SHA-256 ${hexOf(derived.hash)}, and ${record.node} put ${hexOf(record.hash)} on record (leaf ${record.leaf}); ` +
-      'one of them is wrong: verify the log (taactl audit verify)',
-  );
-
 const formats = ['pdf', 'html', 'csv', 'cbor'] as const;
 const usual: (typeof formats)[number] = 'pdf';
 
@@ -149,10 +115,12 @@ const get = command(
       .option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = wantedIn(flags);
-    const obtain = (await asksAsSubscriber(flags, session)) ? fromNode : fromLog;
-    const { record, contents, receipt } = await obtain(flags, session, wanted);
-    const name = `report-${flags.subscriber}-${formatMonth(wanted.month)}-${record.number}`;
-    const file = flags.out ?? `${name.replace(/[^\w.-]/g, '_')}.${flags.format}`;
+    const { record, contents, receipt } = (await asksAsSubscriber(flags, session))
+      ? await withConnection(flags, session, (connected) =>
+          fromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
+        )
+      : await withReports(flags, session, (log) => fromLog(log, wanted, flags));
+    const file = flags.out ?? fileNameOf(wanted, record.number, flags.format);
     const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
     const { writeTogether } = await import('../../src/operator/new-files.js');
     writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
@@ -164,42 +132,6 @@ const get = command(
     });
   },
 );
-
-type Obtain = (
-  flags: GlobalFlags & FileWanted & { readonly dataDir?: string | undefined },
-  session: Session,
-  wanted: WantedReport,
-) => Promise<{
-  readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
-  readonly contents: Uint8Array | string;
-  /** What signs these contents, if anything does. */
-  readonly receipt: Uint8Array | null;
-}>;
-
-const fromLog: Obtain = (flags, session, wanted) =>
-  withReports(flags, session, async (log) => {
-    const record = await recordWanted(log, wanted);
-    // What a second site has confirmed need not be derived a third time, which means reading the whole month.
-    const file = record.confirmedBy === null ? null : await log.document(record.document);
-    const derived =
-      file === null
-        ? await derivedAgain(log, record)
-        : { file, hash: reportHash(file), report: decodeReport(file) };
-    if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
-    const { namesIn, renderedReport } = await import('./report-file.js');
-    const contents = await renderedReport(derived, () => namesIn(log, derived.report), flags);
-    return { record, contents, receipt: null };
-  });
-
-const fromNode: Obtain = (flags, session, wanted) =>
-  withConnection(flags, session, async (connected) => {
-    const record = await ownReport(connected, wanted, flags, session);
-    const { bytes: file, hash, receipt } = record;
-    const report = decodeReport(file);
-    const { renderedReport } = await import('./report-file.js');
-    const contents = await renderedReport({ report, hash, file }, () => ownNames(connected, report), flags);
-    return { record, contents, receipt: flags.format === 'cbor' ? receipt : null };
-  });
 
 const verify = command(
   'verify <subscriber> <month>',

@@ -1,0 +1,38 @@
+/** That a record is in the log. This runs in the browser, as ./view/log/verifier.js, so that a page takes nobody's word for it. */
+
+import { fromBase64 } from '../base/base64.js';
+import { hexOf } from '../base/bytes.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { membersOf } from '../operator/members-of.js';
+import { GenesisError, verifyGenesis } from '../verify/genesis.js';
+import { verifyLeaves } from '../verify/receipt.js';
+import type { Proof, ProofVerdict } from './view/log/api.js';
+
+const binary = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array(0);
+
+/** @param bytes of the record, in Base64 */
+export function verifyRecord(leaf: number, bytes: string, proof: Proof): ProofVerdict {
+  try {
+    const { genesis, hash } = verifyGenesis(binary(proof.genesis), nodeVerifier);
+    const checkpoint = binary(proof.checkpoint);
+    const members = membersOf(genesis, binary(proof.members), checkpoint);
+    if (!members.ok) return { ok: false, detail: members.detail };
+    const proven = { index: leaf, leaf: binary(bytes), path: proof.path.map(binary) };
+    const verdict = verifyLeaves({ checkpoint }, [proven], {
+      policy: members.policy,
+      verifier: nodeVerifier,
+    });
+    if (!verdict.ok) return { ok: false, detail: verdict.detail };
+    return {
+      ok: true,
+      size: verdict.checkpoint.size,
+      root: hexOf(verdict.checkpoint.root),
+      signers: verdict.lines.plain,
+      genesis: hexOf(hash),
+      recovered: members.recoveries.map(({ node }) => node),
+    };
+  } catch (error) {
+    if (error instanceof GenesisError) return { ok: false, detail: error.message };
+    throw error;
+  }
+}

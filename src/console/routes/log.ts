@@ -1,0 +1,163 @@
+/** The Log page: records by what they are about, and what proves one. A subscriber's person gets those of their own devices. */
+
+import { proveLeaf } from '../../auditor/leaf-proof.js';
+import { viewRecord, type RecordJson } from '../../auditor/record-view.js';
+import { recordCatalogue } from '../../authority/records.js';
+import { toBase64 } from '../../base/base64.js';
+import { bytesOf } from '../../base/bytes.js';
+import { readSpan } from '../../files/written-instant.js';
+import { WrittenValueError } from '../../files/written-value.js';
+import type { Connection } from '../../operator/connection.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { firstAt } from '../../report/scan.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
+import type { TaiNs } from '../../time/types.js';
+import { parseIdentity } from '../../verify/identity.js';
+import { answering, Refusal, serving, type ConsolePage, type Given } from '../route.js';
+import {
+  findRecords,
+  known,
+  oneRecord,
+  proofFile,
+  proofOf,
+  type Filter,
+  type Known,
+  type LogRecord,
+} from '../view/log/api.js';
+import { label } from './instants.js';
+
+const PAGE = 25;
+
+/** A hash is shown whole. */
+const MAX_HEX = 64;
+
+const catalogue = new Map<string, (typeof recordCatalogue)[number]>(
+  recordCatalogue.map((entry) => [entry.type, entry]),
+);
+
+function flattened(value: RecordJson, path: readonly string[]): readonly (readonly [string, string])[] {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([key, inner]) => flattened(inner, [...path, key]));
+  const text = String(value);
+  const isHex = text.length > MAX_HEX && /^([0-9a-f]{2})+$/.test(text);
+  // What a person ordered is CBOR itself.
+  const order = isHex && path.join() === 'statement' ? viewRecord(Buffer.from(text, 'hex')) : null;
+  if (order !== null) return flattened(order, path);
+  return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
+}
+
+export function recordOf(leaf: number, bytes: Uint8Array): LogRecord {
+  const fields = Object.fromEntries(flattened(viewRecord(bytes) ?? {}, []));
+  const { type = '', time = '0' } = fields;
+  return {
+    leaf,
+    type,
+    says: catalogue.get(type)?.says ?? '',
+    time: /^[1-9]\d*$/.test(time) ? label(BigInt(time)) : null,
+    fields,
+  };
+}
+
+async function knownAt(connection: Connection): Promise<Known> {
+  const { clients } = (await connection.call('ListClients', {})).value;
+  const devices = clients
+    .map(({ device, identity }) => ({ id: device, name: parseIdentity(identity).name }))
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  if (connection.isOfSubscriber) return { devices, types: [], nodes: [], people: [] };
+  await connection.askNewest();
+  const [status, people] = await Promise.all([
+    connection.call('GetStatus', {}),
+    connection.call('ListPeople', {}),
+  ]);
+  return {
+    devices,
+    types: [...catalogue.keys()],
+    nodes: status.value.nodes.map(({ node }) => node),
+    people: people.value.people.map(({ name }) => name),
+  };
+}
+
+async function leafAt(connection: Connection, leaf: number): Promise<Uint8Array> {
+  const log = new LogReader(connection);
+  const [bytes] = connection.isOfSubscriber
+    ? [(await log.inclusionProof(leaf, 0)).leaf]
+    : await log.page(leaf, 1);
+  if (bytes === undefined) throw new Refusal('BEYOND_LOG', `there is no record ${leaf}`);
+  return bytes;
+}
+
+/** A day or a month counts whole. */
+function endOf(text: string): TaiNs | 'unreadable' {
+  try {
+    return readSpan(text, builtinLeapTable).to;
+  } catch (error) {
+    if (error instanceof WrittenValueError) return 'unreadable';
+    throw error;
+  }
+}
+
+async function find(connection: Connection, asked: Given<Filter & { end: number }>) {
+  const log = new LogReader(connection);
+  const size = await log.size();
+  const until = asked.text('until') === '' ? null : endOf(asked.text('until'));
+  if (until === 'unreadable') return { records: [], older: 0, size, fault: true } as const;
+  const last = async (): Promise<number> =>
+    until === null ? size : firstAt((leaf) => leafAt(connection, leaf), until, size);
+  const end = Math.min(size, asked.number('end') || (await last()));
+  // To a node 0 is the end of the log.
+  if (end === 0) return { records: [], older: 0, size };
+  const filter = {
+    type: asked.text('type'),
+    device: asked.text('device'),
+    node: asked.text('node'),
+    person: asked.text('person'),
+  };
+  if (Object.values(filter).some((value) => value !== '')) {
+    const { entries, next } = (
+      await connection.call('FindEntries', { ...filter, end, count: PAGE, newest: true })
+    ).value;
+    return {
+      records: entries.map(({ index, leaf }) => recordOf(Number(index), leaf)).reverse(),
+      older: Number(next),
+      size,
+    };
+  }
+  // This needs no history, which a node may still be making.
+  const records: LogRecord[] = [];
+  const start = Math.max(0, end - PAGE);
+  for await (const { index, leaf } of log.leaves(start, end)) records.unshift(recordOf(index, leaf));
+  return { records, older: start, size };
+}
+
+/** @param genesis the file that the person trusts; null: that of a node */
+export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
+  id: 'log',
+  title: { en: 'Log', ja: 'ログ' },
+  module: 'view/log/page.js',
+  style: 'browser/records.css',
+  routes: [
+    answering(known, (_asked, { connection }) => knownAt(connection)),
+    answering(findRecords, (asked, { connection }) => find(connection, asked)),
+    answering(oneRecord, async (asked, { connection }) => {
+      const bytes = await leafAt(connection, asked.number('leaf'));
+      const record = recordOf(asked.number('leaf'), bytes);
+      return { ...record, bytes: toBase64(bytes), years: catalogue.get(record.type)?.minimumYears ?? null };
+    }),
+    answering(proofOf, async (asked, { connection }) => {
+      const log = new LogReader(connection);
+      const { note, size, members } = await log.checkpoint(asked.number('leaf') + 1);
+      const { path } = await log.inclusionProof(asked.number('leaf'), size);
+      return {
+        genesis: toBase64(genesis ?? (await connection.call('GetGenesis', {})).value.genesis),
+        isOwnGenesis: genesis !== null,
+        checkpoint: toBase64(note),
+        members: toBase64(members),
+        path: path.map(toBase64),
+      };
+    }),
+    serving(proofFile, async (asked, { connection }) => {
+      const { text } = await proveLeaf(new LogReader(connection), asked.number('leaf'), null);
+      return { name: `leaf-${asked.number('leaf')}.proof`, bytes: bytesOf(text) };
+    }),
+  ],
+});

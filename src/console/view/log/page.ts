@@ -1,0 +1,129 @@
+/** The log: the newest records that fit, or with `leaf` one of them. */
+
+import { count, time } from '../format.js';
+import { h, type Child } from '../html.js';
+import { card, empty, field, heading, link, table, toolbar } from '../parts.js';
+import type { Visit } from '../visit.js';
+import { filterNames, findRecords, known, type Filter, type Known, type LogRecord } from './api.js';
+import { openRecord } from './record.js';
+import { happened } from './sentences.js';
+import { typeName } from './types.js';
+import { words } from './words.js';
+
+const EVERY_MS = 5_000;
+
+const numberIn = (text = ''): number | null => (/^\d{1,15}$/.test(text) ? Number(text) : null);
+
+const given = (values: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
+
+/** Nothing is looked for before it is sent, so that a list can be gone through with the keyboard. */
+function filterForm(visit: Visit, names: Known, filter: Filter, isSubscriber: boolean): Child {
+  const say = words[visit.language];
+  const choice = (
+    name: keyof Filter,
+    options: readonly (readonly [value: string, text: string])[],
+  ): Child => {
+    // A node that has left, or a device that was taken back, is still in the log.
+    const isListed = filter[name] === '' || options.some(([value]) => value === filter[name]);
+    const all = [
+      ...(isSubscriber ? [] : [['', say.any]]),
+      ...options,
+      ...(isListed ? [] : [[filter[name], filter[name]]]),
+    ];
+    const list = all.map(([value, text = '']) =>
+      h('option', { value, selected: value === filter[name] }, text),
+    );
+    return h('label', { class: 'field' }, h('span', {}, say.filters[name]), h('select', { name }, list));
+  };
+  const types = names.types.map((type) => [type, typeName(type, visit.language)] as const);
+  return h(
+    'form',
+    { class: 'filters', onSubmit: (values) => visit.go('log', given(values)) },
+    toolbar(
+      !isSubscriber &&
+        choice(
+          'type',
+          types.sort(([, a], [, b]) => a.localeCompare(b, visit.language)),
+        ),
+      choice(
+        'device',
+        names.devices.map(({ id, name }) => [id, name]),
+      ),
+      !isSubscriber && [
+        choice(
+          'node',
+          names.nodes.map((name) => [name, name]),
+        ),
+        choice(
+          'person',
+          names.people.map((name) => [name, name]),
+        ),
+        field(say.filters.until, { name: 'until', value: filter.until, placeholder: '2026-11-24 12:00' }),
+      ],
+      h('button', { type: 'submit', class: 'primary' }, say.find),
+    ),
+  );
+}
+
+function recordTable({ language }: Visit, names: Known, records: readonly LogRecord[]): Child {
+  const { columns, records: label } = words[language];
+  return table<LogRecord>(
+    label,
+    [
+      { title: columns.leaf, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },
+      { title: columns.time, cell: (record) => record.time !== null && time(record.time) },
+      { title: columns.type, cell: ({ type }) => h('span', { class: 'kind' }, typeName(type, language)) },
+      { title: columns.says, cell: (record) => happened(record, names, language) },
+    ],
+    records,
+    ({ leaf }) => leaf,
+  );
+}
+
+export function open(visit: Visit): void {
+  const leaf = numberIn(visit.params['leaf']);
+  if (leaf === null) openList(visit);
+  else openRecord(visit, leaf);
+}
+
+function openList(visit: Visit): void {
+  const say = words[visit.language];
+  const isSubscriber = visit.session.role === 'subscriber';
+  const asked = Object.fromEntries(filterNames.map((name) => [name, visit.params[name] ?? ''])) as Filter;
+  const end = numberIn(visit.params['end']) ?? 0;
+  let loaded: Known | undefined;
+  const load = async () => {
+    const names = (loaded ??= await visit.ask(known, {}));
+    // A subscriber's person asks device by device.
+    const filter =
+      isSubscriber && asked.device === '' ? { ...asked, device: names.devices[0]?.id ?? '' } : asked;
+    const found =
+      isSubscriber && filter.device === '' ? null : await visit.ask(findRecords, { ...filter, end });
+    return { names, filter, found };
+  };
+  visit.live(
+    load,
+    ({ names, filter, found }) => {
+      if (found === null) return [heading(say.title, say.ownLead), empty(say.noDevice)];
+      const { records, older, size, fault } = found;
+      return [
+        heading(say.title, isSubscriber ? say.ownLead : say.lead(count(size))),
+        filterForm(visit, names, filter, isSubscriber),
+        card(
+          say.records,
+          records.length > 0
+            ? recordTable(visit, names, records)
+            : empty(fault ? say.unreadable : older > 0 ? say.noneHere : say.none),
+          h(
+            'div',
+            { class: 'actions' },
+            end > 0 && link(say.newest, 'log', given(filter)),
+            older > 0 && link(say.older, 'log', { ...given(filter), end: older }),
+          ),
+        ),
+      ];
+    },
+    end === 0 && asked.until === '' ? EVERY_MS : null,
+  );
+}

@@ -1,0 +1,92 @@
+/** One record: what it says, and whether this browser finds it in the signed log. */
+
+import { count } from '../format.js';
+import { h, theirs, type Child } from '../html.js';
+import { banner, button, card, code, facts, heading, link, note } from '../parts.js';
+import type { Visit } from '../visit.js';
+import { known, oneRecord, proofFile, proofOf, type ProofVerdict } from './api.js';
+import { circumstances, happened } from './sentences.js';
+import { typeName } from './types.js';
+import { words } from './words.js';
+
+type Checked =
+  | { readonly is: 'awaited' }
+  /** Without a majority nothing is signed, and the record is still to be read. */
+  | { readonly is: 'missing'; readonly why: string }
+  | { readonly is: 'judged'; readonly verdict: ProofVerdict; readonly isOwnGenesis: boolean };
+
+async function check(visit: Visit, leaf: number, bytes: string): Promise<Checked> {
+  try {
+    const [proof, { verifyRecord }] = await Promise.all([
+      visit.ask(proofOf, { leaf }),
+      import('./verifier.js'),
+    ]);
+    return { is: 'judged', verdict: verifyRecord(leaf, bytes, proof), isOwnGenesis: proof.isOwnGenesis };
+  } catch (error) {
+    return { is: 'missing', why: error instanceof Error ? error.message : '' };
+  }
+}
+
+function proofView(visit: Visit, leaf: number, checked: Checked, again: () => void): Child {
+  const say = words[visit.language];
+  if (checked.is === 'awaited') return note(say.verifying);
+  if (checked.is === 'missing')
+    return banner('warn', say.unproven, h('p', {}, theirs(checked.why)), button(say.again, again));
+  const { verdict, isOwnGenesis } = checked;
+  if (!verdict.ok)
+    return banner('bad', say.refuted, h('p', {}, theirs(verdict.detail)), h('p', {}, say.refutedRemedy));
+  return [
+    banner('good', say.verified, say.within(count(verdict.size), verdict.signers.join(', '))),
+    verdict.recovered.length > 0 && note(say.recovered(verdict.recovered.join(', '))),
+    facts([
+      [say.root, code(verdict.root)],
+      [say.genesis, code(verdict.genesis)],
+    ]),
+    !isOwnGenesis && note(say.theirGenesis),
+    button(say.save, () => visit.save(proofFile, { leaf })),
+  ];
+}
+
+export function openRecord(visit: Visit, leaf: number): void {
+  const { language } = visit;
+  const say = words[language];
+  let checked: Checked = { is: 'awaited' };
+  const load = async () => {
+    const [names, record] = await Promise.all([visit.ask(known, {}), visit.ask(oneRecord, { leaf })]);
+    checked = { is: 'awaited' };
+    void check(visit, leaf, record.bytes).then((found) => {
+      checked = found;
+      live.redraw();
+    });
+    return { names, record };
+  };
+  const live = visit.live(
+    load,
+    ({ names, record }) => [
+      heading(say.record(leaf), typeName(record.type, language), link(say.back, 'log')),
+      card(
+        say.whatItSays,
+        h('p', { class: 'sentences' }, happened(record, names, language)),
+        note(circumstances(record, record.years, language)),
+      ),
+      card(
+        say.proof,
+        h(
+          'div',
+          { class: 'stack', 'aria-live': 'polite' },
+          proofView(visit, leaf, checked, () => live.refresh()),
+        ),
+      ),
+      card(
+        say.allFields,
+        facts(
+          Object.entries(record.fields).map(([name, value = '']) => [
+            theirs(name),
+            h('span', { class: 'mono' }, theirs(value)),
+          ]),
+        ),
+      ),
+    ],
+    null,
+  );
+}

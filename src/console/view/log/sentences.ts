@@ -1,0 +1,66 @@
+/** A record in sentences. */
+
+import { signed, time } from '../format.js';
+import { theirs, type Child } from '../html.js';
+import { translated, type Language } from '../language.js';
+import { badge, code, link, type Tone } from '../parts.js';
+import type { Known, LogRecord } from './api.js';
+import { inJapanese } from './types.js';
+import { words } from './words.js';
+
+const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad' };
+
+/** Fields that hold the number of another record. */
+const references = ['measurement', 'about', 'proposal', 'report', 'service', 'order', 'replaces'];
+
+const spaced = (sentences: readonly Child[], language: Language): Child =>
+  sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
+
+/** What happened, to whom, by whom and why. */
+export function happened({ type, says, fields }: LogRecord, { devices }: Known, language: Language): Child {
+  const say = words[language];
+  const { device: id, node = '', sequence = '', signer, identity } = fields;
+  const device =
+    id === undefined
+      ? null
+      : link(theirs(devices.find((each) => each.id === id)?.name ?? id), 'tsas', { device: id });
+  const verdict = fields['judgement.verdict'];
+  if (type === 'measurement' && verdict !== undefined) {
+    const end = (name: string): string => signed(Number(fields[`judgement.${name}`]));
+    const outcome = badge(verdictTones[verdict] ?? 'warn', translated(say.verdicts, verdict));
+    return say.measured(theirs(node), device, end('low'), end('high'), sequence, outcome);
+  }
+  if (type === 'certificate') return say.certified(theirs(node), device, sequence);
+  const command = fields['command'];
+  const reason = fields['reason'] ?? fields['statement.body.reason'] ?? '';
+  return spaced(
+    [
+      (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown),
+      device !== null && say.about(device),
+      device === null && identity !== undefined && say.ofIdentity(theirs(identity)),
+      signer !== undefined && say.signed(theirs(signer)),
+      command !== undefined && say.ordered(code(command)),
+      reason !== '' && say.because(theirs(reason)),
+    ],
+    language,
+  );
+}
+
+/** How it came into the log, and how long it stays. */
+export function circumstances(
+  { fields, time: at }: LogRecord,
+  years: number | null,
+  language: Language,
+): Child {
+  const say = words[language];
+  const { node = '' } = fields;
+  const others = references.map((name) => fields[name] ?? '').filter((leaf) => /^\d+$/.test(leaf));
+  return spaced(
+    [
+      at !== null && node !== '' && say.recorded(theirs(node), time(at)),
+      ...others.map((leaf) => say.refers(link(say.record(Number(leaf)), 'log', { leaf }))),
+      years !== null && years > 0 && say.kept(years),
+    ],
+    language,
+  );
+}

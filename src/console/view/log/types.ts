@@ -1,0 +1,88 @@
+/** The types of records for people. In English a type says what its entry in the catalogue says (src/authority/records.ts). */
+
+import type { Language } from '../language.js';
+
+export const inJapanese: Readonly<Record<string, readonly [name: string, says: string]>> = {
+  genesis: ['ジェネシス', 'このジェネシスから、記載のノードとポリシーでクラスタが作成されました。'],
+  registration: ['機器の登録', '機器が登録されました。'],
+  deregistration: ['登録の取消', '一度も測定されていない機器の登録が取り消されました。'],
+  devicePolicy: ['機器のポリシー', '機器に固有の監査ポリシーが置き換えられました。'],
+  clusterPolicy: ['クラスタのポリシー', 'クラスタのポリシーが変更されました。'],
+  stopOrder: ['停止命令', '機器に発行の停止が命じられました。'],
+  stopRelease: ['停止の解除', '停止命令が解除されました。'],
+  stopAcknowledgement: ['停止の確認', '機器が、停止命令の受領を署名付きで確認しました。'],
+  serviceSuspended: ['サービス停止の命令', 'サービスの一時停止が命じられました。'],
+  serviceTerminated: ['サービス終了の命令', 'サービスの終了が命じられました。'],
+  serviceResumed: ['サービスの再開', 'サービスの停止が終了または中止されました。'],
+  interruption: ['サービスの停止', 'サービスの停止が開始または終了しました。'],
+  credential: ['機器の鍵', '機器の鍵の追加、停止、回復、または危殆化の報告がありました。'],
+  units: ['タイムスタンプユニット', '機器のタイムスタンプユニットの証明書が置き換えられました。'],
+  orderProposed: ['命令の提案', '命令が署名され、ほかの人の署名を待つことになりました。'],
+  orderVote: ['承認・却下', '承認待ちの命令が、承認、却下、または取り下げられました。'],
+  orderLapsed: ['命令の失効', '承認待ちの命令が、実行されないまま失効しました。'],
+  subscriber: ['加入者', '加入者の名称、言語、連絡先が置き換えられました。'],
+  subscriberErased: ['加入者情報の消去', '加入者の過去の名称と連絡先が、すべてのノードで消去されました。'],
+  noticeOrder: ['通知の命令', '加入者への通知が命じられました。'],
+  noticeText: ['通知の文面', '通知の文面が置き換えられました。'],
+  noticesSent: ['通知の送達', '通知が加入者の連絡先に届いたか、受け取りを拒否されました。'],
+  noticeAcknowledgement: ['通知の確認', '機器が、通知の受領を署名付きで確認しました。'],
+  notice: ['通知', '加入者に知らせるべきことが生じました。'],
+  issuerRenewed: ['発行用証明書の更新', 'ノードの発行用証明書が更新されました。'],
+  keyCompromised: ['鍵の危殆化', 'この鍵は第三者に渡ったおそれがあり、二度と使われません。'],
+  keyDestroyed: ['鍵の破棄', 'ノードが、交換済みまたは危殆化した鍵を破棄しました。'],
+  versionRaised: ['版の引き上げ', '状態機械の版が引き上げられました。'],
+  sitePreference: ['優先拠点', 'リーダーを置く拠点の指定が変更されました。'],
+  person: ['担当者', '担当者の任命、停止、復帰、または鍵の交換がありました。'],
+  membershipOrder: ['ノード構成の命令', 'ノードの追加、削除、または昇格が命じられました。'],
+  membershipChanged: ['ノード構成の変更', '合意形成が新しいノード構成を採用しました。'],
+  membershipAttested: ['ノード構成の証明', '公開されたチェックポイントが、新しいノード構成を証明しました。'],
+  recovery: ['復旧', '過半数のノードが失われ、1 つのノードが単独で継続しました。'],
+  membershipAnomaly: ['ノード構成の異常', '合意形成が、命令にないノード構成を採用しました。'],
+  measurement: ['測定', '時計が測定されました。'],
+  confirmation: ['測定の確認', '測定に使った時計が、その後のサンプルまたはノード間の比較で確認されました。'],
+  certificate: ['時刻差証明書', '測定に対する時刻差証明書が発行されました。'],
+  voided: ['測定の無効化', '測定が、証明される前に無効になりました。'],
+  clockComparison: ['時計の比較', 'TAA の時計と時刻源との差が、不確かさとともに測定されました。'],
+  clockTransition: ['時計の状態', 'ノードの時計の状態が変わりました。'],
+  clockRelease: ['時計の解除', '運用者が、ノードの時計の停止を解除しました。'],
+  clockAnomaly: ['時計の異常', '時計またはその時刻源に異常がありました。'],
+  leapTable: ['うるう秒表', 'うるう秒表が承認されました。'],
+  leapEntry: ['うるう秒の入力', '運用者が、月末のうるう秒についての公示内容を入力しました。'],
+  leapCheck: ['うるう秒の点検', 'ノードが、うるう秒の点検、設定、または実施を記録しました。'],
+  commonView: [
+    'コモンビュー',
+    'GNSS コモンビューによる NICT と自局の参照時刻との差が、事後に記録されました。',
+  ],
+  circularT: ['Circular T', 'BIPM の Circular T による UTC − UTC(NICT) が、事後に記録されました。'],
+  sessionOpened: ['セッションの開始', '機器がノードとのセッションを開始しました。'],
+  sessionClosed: ['セッションの終了', 'セッションが終了しました。'],
+  nodeStarted: ['ノードの起動', 'ノードのプロセスが起動しました。'],
+  nodeStopping: ['ノードの停止', 'ノードのプロセスが、指示に従って停止します。'],
+  nodeReport: ['ノードの日報', 'ノードが、ファイル、版、時刻源、鍵などの状態を報告しました。'],
+  backupMade: ['バックアップ', 'ノードのバックアップが作成され、読み戻して検証されました。'],
+  diverged: ['ログの不一致', 'ノードが、自身のログと公開されたログとの不一致を検出しました。'],
+  stateDigest: ['状態のダイジェスト', 'スナップショットの証明に使う、複製された状態のダイジェストです。'],
+  entryOpened: ['台帳への記載', '台帳に項目が記載されました。'],
+  entryChanged: ['台帳の更新', '台帳の項目が次の段階に進んだか、訂正されました。'],
+  entryClosed: ['台帳の完了', '台帳の項目が完了になりました。'],
+  documentErased: ['文書の消去', '文書が、すべてのノードで消去されました。'],
+  incident: ['インシデント', 'ほかの記録をきっかけに、台帳にインシデントが記載されました。'],
+  forkEvidence: ['分岐の証拠', '1 つのログではありえない 2 つのチェックポイントが見つかりました。'],
+  report: ['月次レポート', 'ノードが、加入者の月次レポートを作成しました。'],
+  reportConfirmed: ['レポートの確認', '別の拠点のノードが、同じレポートを導出しました。'],
+  reportDisputed: ['レポートの不一致', 'ノードが、記録と異なるレポートを導出しました。'],
+  reportNote: ['レポートの特記事項', '月次レポートの特記事項が記録されました。'],
+  accessDenied: ['アクセスの拒否', 'アクセスが拒否されました。'],
+  logRead: ['ログの閲覧', '担当者が、他者に関するログの内容を閲覧しました。'],
+  refused: ['コマンドの拒否', 'コマンドが拒否されました。'],
+  labItem: ['ラボのデータ', 'ログ自体の性能を測るために追記されたデータです。'],
+};
+
+/** `stopOrder` reads "Stop order". */
+export const spelledOut = (name: string): string =>
+  name
+    .replace(/(?<=[a-z])[A-Z](?=[a-z])/g, (letter) => ` ${letter.toLowerCase()}`)
+    .replace(/^./, (first) => first.toUpperCase());
+
+export const typeName = (type: string, language: Language): string =>
+  (language === 'ja' ? inJapanese[type]?.[0] : undefined) ?? spelledOut(type);

@@ -1,0 +1,79 @@
+/** The page of register and compliance, and its server. */
+
+import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
+import type { InBoth } from '../language.js';
+
+export interface Waiting {
+  readonly order: number;
+  readonly command: string;
+  readonly signer: string;
+  readonly approvedBy: readonly string[];
+  readonly approvers: readonly string[];
+  readonly missing: number;
+  readonly until: string;
+}
+
+/** What a waiting order says, after its signature was checked. */
+export interface Seen {
+  readonly sha256: string;
+  readonly fields: readonly (readonly [name: string, value: string])[];
+  readonly changes: readonly {
+    readonly what: string;
+    readonly from: string | null;
+    readonly to: string | null;
+  }[];
+}
+
+/** From the most urgent. */
+export const standings = ['expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
+
+export interface Entry {
+  readonly number: number;
+  readonly kind: InBoth<string>;
+  readonly title: string;
+  readonly standing: (typeof standings)[number];
+  readonly lacks: readonly string[];
+  readonly responsible: string;
+  /** The day on which it is due or ends, whichever comes first. */
+  readonly next: string | null;
+  /** Leaf of its last step. */
+  readonly changed: number;
+  readonly documents: readonly { readonly hash: string; readonly name: string }[];
+}
+
+export type Colour = 'green' | 'amber' | 'red';
+
+export interface Finding {
+  readonly colour: Colour;
+  readonly says: InBoth<string>;
+  readonly remedy: readonly string[];
+  readonly records: readonly number[];
+  readonly entries: readonly number[];
+}
+
+export interface Criterion {
+  readonly id: string;
+  readonly title: InBoth<string>;
+  readonly colour: Colour;
+  readonly findings: readonly Finding[];
+}
+
+export interface Criteria {
+  readonly title: InBoth<string>;
+  /** Of the last record. */
+  readonly time: string;
+  readonly sections: readonly { readonly title: InBoth<string>; readonly rows: readonly Criterion[] }[];
+  /** Each thing that is not green once, red first. */
+  readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];
+}
+
+export const waitingOrders = route<Nothing, readonly Waiting[]>('register/waiting');
+export const seenOrder = route<{ readonly order: number }, Seen>('register/order');
+export const openEntries = route<Nothing, readonly Entry[]>('register/entries');
+export const criteria = route<Nothing, Criteria>('register/criteria');
+export const documentFile = fileRoute<{ readonly hash: string; readonly name: string }>('register/document');
+
+/** Nothing is signed but the order with this hash, which the page has shown. */
+export const approve = orderRoute<{ readonly order: number; readonly sha256: string }>('register/approve');
+export const reject = orderRoute<{ readonly order: number; readonly reason: string }>('register/reject');
+export const withdraw = orderRoute<{ readonly order: number; readonly reason: string }>('register/withdraw');

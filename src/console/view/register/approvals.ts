@@ -1,0 +1,94 @@
+/** Orders that wait: what each would change, and the votes that this person can give. */
+
+import { time } from '../format.js';
+import { h, theirs, type Child } from '../html.js';
+import { spelledOut } from '../log/types.js';
+import { banner, button, card, empty, facts, link, table } from '../parts.js';
+import type { OrderDialog, Visit } from '../visit.js';
+import { approve, reject, withdraw, type Seen, type Waiting } from './api.js';
+import { words } from './words.js';
+
+export interface Shown extends Waiting {
+  /** Or why it cannot be shown. */
+  readonly seen: Seen | string;
+}
+
+function contents({ language }: Visit, seen: Seen | string): Child {
+  const say = words[language];
+  if (typeof seen === 'string') return banner('bad', say.unseen, theirs(seen));
+  const all = facts(seen.fields.map(([name, value]) => [theirs(name), theirs(value)]));
+  if (seen.changes.length === 0) return all;
+  return [
+    table<Seen['changes'][number]>(
+      say.difference,
+      [
+        { title: say.changes.what, cell: ({ what }) => theirs(what) },
+        { title: say.changes.from, cell: ({ from }) => (from === null ? '–' : h('del', {}, theirs(from))) },
+        { title: say.changes.to, cell: ({ to }) => (to === null ? '–' : h('ins', {}, theirs(to))) },
+      ],
+      seen.changes,
+      ({ what }) => what,
+    ),
+    h('details', {}, h('summary', {}, say.statement), all),
+  ];
+}
+
+function votes(visit: Visit, { order, signer, approvers, seen }: Shown, done: () => void): Child {
+  if (typeof seen === 'string') return null;
+  const say = words[visit.language];
+  const vote = (kind: 'primary' | 'danger', dialog: Omit<OrderDialog, 'title'>): Child =>
+    button(
+      dialog.action,
+      () => void visit.order({ ...dialog, title: `${dialog.action}: ${say.order(order)}` }).then(done),
+      kind,
+    );
+  const ending = (action: string, route: typeof reject): Child =>
+    vote('danger', {
+      action,
+      explanation: say.endHow,
+      reason: say.reason,
+      send: (reason) => visit.ask(route, { order, reason }),
+    });
+  const { person } = visit.session;
+  if (signer === person) return h('div', { class: 'actions' }, ending(say.withdraw, withdraw));
+  if (!approvers.includes(person)) return null;
+  const send = () => visit.ask(approve, { order, sha256: seen.sha256 });
+  return h(
+    'div',
+    { class: 'actions' },
+    vote('primary', { action: say.approve, explanation: say.approveHow, send }),
+    ending(say.reject, reject),
+  );
+}
+
+/** @param done called when a vote is over, whatever became of it */
+export function approvalsCard(visit: Visit, orders: readonly Shown[], done: () => void): Child {
+  const say = words[visit.language];
+  const itemOf = (shown: Shown): Child => {
+    const { order, command, signer, missing, until, approvedBy, approvers, seen } = shown;
+    return h(
+      'li',
+      { key: String(order), class: 'stack' },
+      h(
+        'h3',
+        {},
+        link(say.order(order), 'log', { leaf: order }),
+        ': ',
+        h('span', { lang: 'en' }, spelledOut(command)),
+      ),
+      h(
+        'p',
+        {},
+        say.given(theirs(signer), missing, time(until)),
+        approvedBy.length > 0 && say.approvedBy(theirs(approvedBy.join(', '))),
+        say.approvers(approvers.length > 0 ? theirs(approvers.join(', ')) : say.nobody),
+      ),
+      contents(visit, seen),
+      votes(visit, shown, done),
+    );
+  };
+  return card(
+    say.waiting,
+    orders.length === 0 ? empty(say.noneWaiting) : h('ul', { class: 'items' }, orders.map(itemOf)),
+  );
+}

@@ -1,0 +1,114 @@
+/** The criteria: what is to be done, and each with its evidence. */
+
+import { h, theirs, type Child } from '../html.js';
+import type { Language } from '../language.js';
+import { badge, card, empty, link, type Tone } from '../parts.js';
+import type { Colour, Criteria, Finding } from './api.js';
+import { words } from './words.js';
+
+const tones = { green: 'good', amber: 'warn', red: 'bad' } as const satisfies Record<Colour, Tone>;
+
+const mark = (colour: Colour, language: Language): Child =>
+  badge(tones[colour], words[language].colours[colour]);
+
+const commands = (lines: readonly string[]): Child =>
+  lines.length > 0 &&
+  h(
+    'pre',
+    { dir: 'ltr' },
+    lines.map((line) => h('div', {}, theirs(line))),
+  );
+
+/** @param rows the criteria that it bears on */
+function findingItem(
+  { colour, says, remedy, records, entries }: Finding,
+  language: Language,
+  rows: readonly string[] = [],
+): Child {
+  const say = words[language];
+  const beside = [
+    ...rows,
+    ...entries.map(say.entry),
+    ...records.map((leaf) => link(say.record(leaf), 'log', { leaf })),
+  ];
+  return h(
+    'li',
+    { class: 'finding' },
+    mark(colour, language),
+    h(
+      'div',
+      {},
+      h('p', {}, theirs(says[language])),
+      beside.length > 0 &&
+        h(
+          'p',
+          { class: 'muted evidence' },
+          beside.map((each) => h('span', {}, each)),
+        ),
+      commands(remedy),
+    ),
+  );
+}
+
+export function tasksCard({ tasks }: Criteria, language: Language): Child {
+  const say = words[language];
+  const papers = tasks.filter(({ isPaper }) => isPaper);
+  const isTogether = papers.length > 1;
+  const together = h(
+    'li',
+    { class: 'finding', key: 'papers' },
+    mark('red', language),
+    h(
+      'div',
+      {},
+      h('p', {}, say.papers(papers.length)),
+      commands(['taactl compliance papers > papers.csv', 'taactl register import papers.csv']),
+      h(
+        'details',
+        {},
+        h('summary', {}, say.whichPapers),
+        h(
+          'ul',
+          {},
+          papers.map(({ says }) => h('li', {}, theirs(says[language]))),
+        ),
+      ),
+    ),
+  );
+  const others = tasks.filter(({ isPaper }) => !(isPaper && isTogether));
+  // The same remedy at three nodes is said once.
+  const items = others.map((task, at) =>
+    findingItem(
+      others[at + 1]?.remedy.join() === task.remedy.join() ? { ...task, remedy: [] } : task,
+      language,
+      task.rows,
+    ),
+  );
+  return card(
+    say.tasks,
+    tasks.length === 0 ? empty(say.allGreen) : h('ul', { class: 'items' }, isTogether && together, items),
+  );
+}
+
+export const criteriaCards = ({ sections }: Criteria, language: Language): Child =>
+  sections.map(({ title, rows }) =>
+    card(
+      title[language],
+      h(
+        'div',
+        {},
+        rows.map(({ id, title: name, colour, findings }) =>
+          h(
+            'details',
+            { key: id, class: 'row' },
+            h('summary', {}, mark(colour, language), ' ', h('b', {}, id), ' ', name[language]),
+            h(
+              'ul',
+              { class: 'items' },
+              findings.map((found) => findingItem(found, language)),
+            ),
+          ),
+        ),
+      ),
+    ),
+  );

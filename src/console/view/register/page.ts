@@ -1,0 +1,179 @@
+/** What a person has to do for the accreditation: orders to approve, entries that are due, criteria that are not met. */
+
+import { time } from '../format.js';
+import { h, theirs, type Child } from '../html.js';
+import { translated } from '../language.js';
+import {
+  badge,
+  banner,
+  button,
+  card,
+  choices,
+  code,
+  empty,
+  figures,
+  heading,
+  link,
+  note,
+  table,
+  type Figure,
+  type Tone,
+} from '../parts.js';
+import type { Visit } from '../visit.js';
+import {
+  criteria,
+  documentFile,
+  openEntries,
+  seenOrder,
+  waitingOrders,
+  type Criteria,
+  type Entry,
+  type Seen,
+} from './api.js';
+import { approvalsCard, type Shown } from './approvals.js';
+import { criteriaCards, tasksCard } from './criteria.js';
+import { words } from './words.js';
+
+const views = ['todo', 'criteria', 'entries'] as const;
+
+const EVERY_MS = 5_000;
+/** To judge the criteria takes some hundred questions to a node. */
+const JUDGE_EVERY_MS = 60_000;
+
+const tones = {
+  expired: 'bad',
+  overdue: 'bad',
+  incomplete: 'warn',
+  soon: 'warn',
+  complete: 'good',
+} as const satisfies Record<Entry['standing'], Tone>;
+
+const whyOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
+  const { language } = visit;
+  const { columns, standings, lacks } = words[language];
+  return table<Entry>(
+    label,
+    [
+      { title: columns.number, cell: ({ number, changed }) => link(number, 'log', { leaf: changed }) },
+      {
+        title: columns.title,
+        cell: ({ title, kind }) =>
+          title === '' ? kind[language] : [theirs(title), h('div', { class: 'muted' }, kind[language])],
+      },
+      {
+        title: columns.standing,
+        cell: (entry) => [
+          badge(tones[entry.standing], standings[entry.standing]),
+          entry.lacks.map((lack) => h('div', { class: 'muted' }, translated(lacks, lack))),
+        ],
+      },
+      { title: columns.next, cell: ({ next }) => next !== null && h('span', { class: 'time' }, next) },
+      { title: columns.responsible, cell: ({ responsible }) => responsible !== '' && theirs(responsible) },
+      {
+        title: columns.documents,
+        cell: ({ documents }) =>
+          documents.map((one) => button(theirs(one.name), () => visit.save(documentFile, one))),
+      },
+    ],
+    entries,
+    ({ number }) => number,
+  );
+}
+
+function summary({ language }: Visit, waiting: number, due: number, judged: Criteria | string | null): Child {
+  const say = words[language].figures;
+  const rows = typeof judged === 'object' ? judged?.sections.flatMap((section) => section.rows) : undefined;
+  const figure = (name: string, value: number | undefined, tone: Tone): Figure => ({
+    name,
+    value: value ?? '…',
+    tone: value === undefined ? 'quiet' : value === 0 ? 'good' : tone,
+  });
+  return figures([
+    figure(say.waiting, waiting, 'warn'),
+    figure(say.due, due, 'warn'),
+    figure(say.red, rows?.filter(({ colour }) => colour === 'red').length, 'bad'),
+    figure(say.amber, rows?.filter(({ colour }) => colour === 'amber').length, 'warn'),
+  ]);
+}
+
+/** An order is looked at once, and again after another one has gone, which may have changed what it would change. */
+function orderLoader(visit: Visit): () => Promise<readonly Shown[]> {
+  const seen = new Map<number, Seen>();
+  return async () => {
+    const waiting = await visit.ask(waitingOrders, {});
+    if ([...seen.keys()].some((number) => waiting.every(({ order }) => order !== number))) seen.clear();
+    const shown: Shown[] = [];
+    for (const each of waiting) {
+      const found = seen.get(each.order) ?? (await visit.ask(seenOrder, { order: each.order }).catch(whyOf));
+      if (typeof found !== 'string') seen.set(each.order, found);
+      shown.push({ ...each, seen: found });
+    }
+    return shown;
+  };
+}
+
+export function open(visit: Visit): void {
+  const { language } = visit;
+  const say = words[language];
+  const loadOrders = orderLoader(visit);
+  let view = views.find((name) => name === visit.params['view']) ?? 'todo';
+  /** Or why not; null until the first answer. Orders do not wait for it. */
+  let judged: Criteria | string | null = null;
+  let judgeAt = 0;
+  const judge = async (): Promise<void> => {
+    judgeAt = Infinity;
+    judged = await visit.ask(criteria, {}).catch(whyOf);
+    judgeAt = typeof judged === 'string' ? 0 : Date.now() + JUDGE_EVERY_MS;
+    live.redraw();
+  };
+  const load = async () => {
+    const [orders, entries] = await Promise.all([loadOrders(), visit.ask(openEntries, {})]);
+    if (Date.now() >= judgeAt) void judge();
+    return { orders, entries, due: entries.filter(({ standing }) => standing !== 'complete') };
+  };
+  const ofCriteria = (draw: typeof tasksCard): Child => {
+    if (judged === null) return note(say.judging);
+    if (typeof judged === 'string') return banner('warn', say.unjudged, theirs(judged));
+    return [draw(judged, language), note(say.asOf(judged.title[language], time(judged.time)))];
+  };
+  const choose = (chosen: typeof view): void => {
+    view = chosen;
+    visit.remember({ view });
+    live.redraw();
+  };
+  const live = visit.live(
+    load,
+    ({ orders, entries, due }) => [
+      heading(
+        say.title,
+        null,
+        choices(
+          say.show,
+          views.map((name) => [name, say.views[name]] as const),
+          view,
+          choose,
+        ),
+      ),
+      summary(visit, orders.length, due.length, judged),
+      view === 'todo' && [
+        approvalsCard(visit, orders, () => live.refresh()),
+        card(
+          say.due,
+          due.length === 0
+            ? empty(say.noneDue)
+            : [entryTable(visit, say.due, due), note(say.mend(code('taactl register change')))],
+        ),
+        ofCriteria(tasksCard),
+      ],
+      view === 'criteria' && ofCriteria(criteriaCards),
+      view === 'entries' &&
+        card(
+          say.entries,
+          entries.length === 0 ? empty(say.noEntries) : entryTable(visit, say.entries, entries),
+        ),
+    ],
+    EVERY_MS,
+  );
+}

@@ -1,0 +1,39 @@
+/** The page of monthly reports and notices, and its server. A subscriber's person gets their own. */
+
+import { fileRoute, route, type Nothing } from '../api.js';
+
+export interface Report {
+  readonly subscriber: string;
+  /** 2026-11 */
+  readonly month: string;
+  readonly number: number;
+  readonly confirmedBy: string | null;
+  readonly disputedBy: string | null;
+}
+
+export interface Notice {
+  readonly notice: number;
+  readonly subject: string;
+  readonly text: string;
+  /** None: everybody. */
+  readonly subscribers: readonly string[];
+}
+
+export const formats = ['pdf', 'html', 'csv'] as const;
+
+/** Newest first. */
+export const listReports = route<Nothing, readonly Report[]>('reports/list');
+
+/** The newest ones, as this subscriber reads them; with an empty one those to anybody, in English. */
+export const listNotices = route<
+  { readonly subscriber: string },
+  { readonly notices: readonly Notice[]; readonly hasMore: boolean }
+>('reports/notices');
+
+export const reportFile = fileRoute<{
+  readonly subscriber: string;
+  readonly month: string;
+  readonly number: number;
+  readonly format: string;
+  readonly language: string;
+}>('reports/file');

@@ -1,0 +1,132 @@
+/** What subscribers are given: each monthly report and each notice is one click. */
+
+import { h, theirs, type Child } from '../html.js';
+import {
+  badge,
+  button,
+  card,
+  code,
+  empty,
+  heading,
+  link,
+  note,
+  select,
+  table,
+  type Column,
+} from '../parts.js';
+import type { Visit } from '../visit.js';
+import { formats, listNotices, listReports, reportFile, type Notice, type Report } from './api.js';
+import { words } from './words.js';
+
+/** A year of one subscriber. */
+const FIRST_REPORTS = 12;
+
+function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
+  const { language } = visit;
+  const say = words[language];
+  const standing = ({ confirmedBy, disputedBy }: Report): Child => {
+    if (confirmedBy !== null) return badge('good', say.confirmed(confirmedBy));
+    return disputedBy === null ? badge('quiet', say.unconfirmed) : badge('bad', say.disputed(disputedBy));
+  };
+  const files = ({ subscriber, month, number }: Report): Child =>
+    formats.map((format) => {
+      const onClick = (): void => {
+        visit.announce(say.preparing);
+        visit.save(reportFile, { subscriber, month, number, format, language });
+      };
+      const name = format.toUpperCase();
+      return h(
+        'button',
+        { type: 'button', 'aria-label': `${name} ${month} ${subscriber} ${number}`, onClick },
+        name,
+      );
+    });
+  const whose: Column<Report> = {
+    title: say.columns.subscriber,
+    cell: ({ subscriber }) => theirs(subscriber),
+  };
+  return table<Report>(
+    say.reports,
+    [
+      { title: say.columns.month, cell: ({ month, number }) => [month, number > 1 && say.corrected(number)] },
+      ...(isSubscriber ? [] : [whose]),
+      { title: say.columns.standing, cell: standing },
+      { title: say.columns.files, cell: (report) => h('div', { class: 'files' }, files(report)) },
+    ],
+    reports,
+    ({ subscriber, month, number }) => `${month} ${number} ${subscriber}`,
+  );
+}
+
+function noticeRow(
+  { language }: Visit,
+  { notice, subject, text, subscribers }: Notice,
+  isSubscriber: boolean,
+): Child {
+  const say = words[language];
+  const to = say.to(subscribers.length === 0 ? say.everybody : theirs(subscribers.join(', ')));
+  return h(
+    'details',
+    { key: String(notice), class: 'row' },
+    h('summary', {}, theirs(subject)),
+    h('div', { class: 'letter' }, theirs(text)),
+    !isSubscriber && note(to, ' · ', link(say.record(notice), 'log', { leaf: notice })),
+  );
+}
+
+export function open(visit: Visit): void {
+  const say = words[visit.language];
+  const isSubscriber = visit.session.role === 'subscriber';
+  let subscriber = isSubscriber ? '' : (visit.params['subscriber'] ?? '');
+  let most = FIRST_REPORTS;
+  // To find all reports costs a node more than a page should ask again and again.
+  let loaded: readonly Report[] | undefined;
+  const choose = (chosen: string): void => {
+    subscriber = chosen;
+    visit.remember({ subscriber });
+    live.refresh();
+  };
+  const showAll = (): void => {
+    most = Infinity;
+    live.redraw();
+  };
+  const live = visit.live(
+    async () => ({
+      all: (loaded ??= await visit.ask(listReports, {})),
+      ...(await visit.ask(listNotices, { subscriber })),
+    }),
+    ({ all, notices, hasMore }) => {
+      const reports = all.filter((each) => subscriber === '' || each.subscriber === subscriber);
+      const named = [
+        subscriber,
+        ...all.map((each) => each.subscriber),
+        ...notices.flatMap((each) => each.subscribers),
+      ];
+      const options = [...new Set(['', ...named])].sort().map((id) => [id, id || say.all] as const);
+      return [
+        isSubscriber
+          ? heading(say.title)
+          : heading(say.title, null, select(say.subscriber, options, subscriber, choose)),
+        card(
+          say.reports,
+          reports.length === 0
+            ? empty(say.noReports)
+            : reportTable(visit, reports.slice(0, most), isSubscriber),
+          reports.length > most && button(say.moreReports(reports.length), showAll),
+        ),
+        card(
+          say.notices,
+          notices.length === 0
+            ? empty(say.noNotices)
+            : h(
+                'div',
+                {},
+                notices.map((each) => noticeRow(visit, each, isSubscriber)),
+              ),
+          hasMore && note(say.moreNotices(code('taactl notice list --count 1000'))),
+        ),
+      ];
+    },
+    30_000,
+  );
+}
