@@ -117,17 +117,16 @@ function methodsText(paths) {
 /** How many must sign: docs/formats.md, "Orders that several people sign". */
 const signatures = { atOnce: 'one', permits: '`permits`', routine: '`routine`' };
 
-/** Orders that the same roles may give, and as many people sign, share a row. */
+/** Orders that differ in nothing but their names share a row. */
 async function orderRows() {
   const { orderRules } = await compiled('authority/orders/index.js');
-  const groupOf = ({ roles, approval }) => `${rolesText(roles)} | ${signatures[approval]}`;
-  return [...new Set(orderRules.map(groupOf))].map((group) => [
-    orderRules
-      .filter((rules) => groupOf(rules) === group)
-      .map(({ command }) => code(command))
-      .join(', '),
-    ...group.split(' | '),
-  ]);
+  const rows = new Map();
+  for (const { command, keys, notes = {}, record, roles, approval } of orderRules) {
+    const body = keys.map((key) => (key in notes ? `${code(key)} (${notes[key]})` : code(key))).join(', ');
+    const cells = [rolesText(roles), signatures[approval], body, code(record)].join(' | ');
+    rows.set(cells, [...(rows.get(cells) ?? []), code(command)]);
+  }
+  return [...rows].map(([cells, commands]) => [commands.join(', '), cells]);
 }
 
 async function accessRules() {
@@ -142,7 +141,7 @@ async function accessRules() {
   });
   return `# Who may call what
 
-${made('src/rpc/access.ts')}
+${made('src/rpc/access.ts` and `src/authority/orders/')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
 of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the
@@ -173,9 +172,9 @@ administrators replace another person's, and only they and security officers sus
 (\`approvals\`) says how many people must sign orders that permit something (\`permits\`), and those of the operators' \`routine\`. Nobody
 approves an order that they proposed, or that is about themselves. Suspending somebody takes as many signatures as \`permits\` if too few would
 remain to give them, and to confirm a suspension that one person signed; until then whom it concerns still reads,
-and votes on orders about people.
+and votes on orders about people. [How an order is signed](formats.md#a-persons-signed-command)
 
-${table(['Orders', 'Roles', 'Signatures'], await orderRows())}
+${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], await orderRows())}
 `;
 }
 

@@ -17,6 +17,8 @@ export type Fields<V> = { readonly [K in keyof V]: Field<V[K]> };
 /** An order by its name on the wire. */
 export interface OrderFormat<N extends string, V> {
   readonly command: N;
+  /** The keys of its body. */
+  readonly keys: readonly string[];
   /** @throws CborError */
   readonly read: (body: CborReader) => { readonly command: N } & V;
   readonly write: (order: V) => CborObject;
@@ -32,6 +34,7 @@ export function orderFormat<const N extends string, V extends object>(
   const keys = Object.keys(fields) as (keyof V & string)[];
   return {
     command,
+    keys,
     read: (body) => ({
       command,
       // `fromEntries` forgets which value belongs to which key.

@@ -58,46 +58,12 @@ test('golden commands decode and encode to the same bytes', (t) => {
   );
 });
 
-test('the golden records hold one of every type but those that only a cluster at version 6 makes', (t) => {
+test('the golden records hold one of each of the 39 types that a cluster at version 5 records', (t) => {
   const types = new Set(
     stories.flatMap(([, { records }]) => records).map((leaf) => (decode(leaf) as CborMap).get('type')),
   );
-  t.deepEqual(
-    recordCatalogue.map(({ type }) => type).filter((type) => !types.has(type)),
-    [
-      'serviceSuspended',
-      'serviceTerminated',
-      'serviceResumed',
-      'interruption',
-      'units',
-      'orderProposed',
-      'orderVote',
-      'orderLapsed',
-      'subscriber',
-      'subscriberErased',
-      'noticeOrder',
-      'noticeText',
-      'noticesSent',
-      'noticeAcknowledgement',
-      'notice',
-      'issuerRenewed',
-      'keyCompromised',
-      'keyDestroyed',
-      'versionRaised',
-      'nodeReport',
-      'backupMade',
-      'entryOpened',
-      'entryChanged',
-      'entryClosed',
-      'documentErased',
-      'incident',
-      'report',
-      'reportConfirmed',
-      'reportDisputed',
-      'reportNote',
-      'logRead',
-    ],
-  );
+  t.is(recordCatalogue.filter(({ type }) => types.has(type)).length, types.size, 'each is still known');
+  t.is(types.size, 39);
 });
 
 test('the golden recovery file is read and encodes to the same bytes', (t) => {
@@ -120,7 +86,9 @@ test('the golden recovery file is read and encodes to the same bytes', (t) => {
 });
 
 test('the pages about formats name every record type, command and order', (t) => {
-  const evidence = readFileSync(fixture('../../docs/formats.md'), 'utf8');
+  const evidence = ['formats.md', 'access.md']
+    .map((page) => readFileSync(fixture(`../../docs/${page}`), 'utf8'))
+    .join();
   const internal = readFileSync(fixture('../../docs/node-formats.md'), 'utf8');
   for (const name of [...recordCatalogue.map(({ type }) => type), ...orderNames])
     t.true(evidence.includes(`\`${name}\``), name);

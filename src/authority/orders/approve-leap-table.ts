@@ -13,6 +13,7 @@ export const approveLeapTable = orderKind(
     source: text({ min: 1, max: 128 }),
   }),
   {
+    notes: { details: 'a leap-seconds.list' },
     roles: ['admin'],
     approval: 'permits',
     record: 'leapTable',

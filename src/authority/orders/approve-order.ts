@@ -9,6 +9,9 @@ export const approveOrder = orderKind(
   }),
   {
     since: 6,
+    notes: {
+      waiting: 'SHA-256 of the `statement` of a [waiting order](formats.md#orders-that-several-people-sign)',
+    },
     roles: ['admin', 'operator', 'security-officer', 'auditor'],
     approval: 'atOnce',
     record: 'orderVote',

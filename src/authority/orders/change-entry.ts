@@ -23,6 +23,7 @@ export const changeEntry = orderKind(
   }),
   {
     since: 6,
+    notes: { after: 'leaf of the last step that the signer saw', stage: '`null`: as it was' },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'routine',
     approvalOf: ({ kind, stage }) => entryKinds[kind].stages[stage ?? firstStage(kind)] ?? 'routine',

@@ -18,6 +18,7 @@ export const closeEntry = orderKind(
   }),
   {
     since: 6,
+    notes: { outcome: '`done`, `replaced`, `mistaken`' },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'routine',
     approvalOf: ({ kind }) => entryKinds[kind].closing,

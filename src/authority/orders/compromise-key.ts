@@ -30,6 +30,7 @@ export const compromiseKey = orderKind(
   }),
   {
     since: 6,
+    notes: { spki: 'refused for ever, in every role', since: 'TAI ns, or `null`' },
     roles: ['admin', 'security-officer'],
     approval: 'atOnce',
     record: 'keyCompromised',

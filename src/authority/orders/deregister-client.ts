@@ -9,6 +9,7 @@ import { orderKind } from './kind.js';
  * stop orders and suspended keys must not be forgotten.
  */
 export const deregisterClient = orderKind(orderFormat('deregisterClient', { device, reason }), {
+  notes: { device: 'never measured' },
   roles: ['admin'],
   approval: 'routine',
   record: 'deregistration',

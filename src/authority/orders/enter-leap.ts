@@ -42,6 +42,10 @@ export const enterLeap = orderKind(
     reference: text({ min: 1, max: 256 }),
   }),
   {
+    notes: {
+      midnight: 'POSIX seconds of the 00:00:00 UTC after it',
+      change: '1: 23:59:60 is inserted, −1: 23:59:59 is left out, 0: neither',
+    },
     roles: ['admin', 'operator'],
     approval: 'permits',
     record: 'leapEntry',

@@ -9,6 +9,7 @@ export const eraseDocument = orderKind(
   orderFormat('eraseDocument', { document: bytes({ length: 32 }), reason }),
   {
     since: 6,
+    notes: { document: 'its hash' },
     roles: ['admin', 'security-officer'],
     approval: 'permits',
     record: 'documentErased',

@@ -10,6 +10,7 @@ import { orderKind } from './kind.js';
 
 /** UTC − UTC(NICT) as the BIPM published it afterwards. The detached body: its Circular T. */
 export const importCircularT = orderKind(orderFormat('importCircularT', { details }), {
+  notes: { details: 'a BIPM Circular T' },
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'circularT',

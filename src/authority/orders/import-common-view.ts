@@ -15,6 +15,7 @@ import { orderKind } from './kind.js';
  * CGGTTS files of that site and of NICT. Recorded beside the measurements; it never changes one.
  */
 export const importCommonView = orderKind(orderFormat('importCommonView', { of: node, details }), {
+  notes: { of: 'member whose site was compared', details: 'map `{own, nict}` of two CGGTTS files' },
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'commonView',

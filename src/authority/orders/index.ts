@@ -186,8 +186,11 @@ const isSame = (a: unknown, b: string | Uint8Array): boolean =>
 export const namesClient = (name: OrderName): boolean => byName[name].namesClient === true;
 
 /** For the table of docs/access.md. */
-export const orderRules = Object.values(kinds).map(({ command, roles, approval }) => ({
+export const orderRules = Object.values(kinds).map(({ command, keys, notes, record, roles, approval }) => ({
   command,
+  keys,
+  notes,
+  record,
   roles,
   approval,
 }));

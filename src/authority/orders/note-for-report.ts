@@ -19,6 +19,11 @@ export const noteForReport = orderKind(
   orderFormat('noteForReport', { subscriber: text({ max: 64 }), month, details }),
   {
     since: 6,
+    notes: {
+      subscriber: 'empty: all',
+      month: '`2026-11`',
+      details: 'text of a special note, at most 4,000 bytes',
+    },
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'reportNote',

@@ -22,6 +22,7 @@ const newEntries: Field<readonly NewEntry[]> = {
 /** Opens entries of the register. They get the next numbers, beginning with `first` of the record. */
 export const openEntry = orderKind(orderFormat('openEntry', { entries: newEntries }), {
   since: 6,
+  notes: { entries: '1 to 100 of `{kind, …}`, see [Register](formats.md#register)' },
   roles: ['admin', 'operator', 'security-officer'],
   approval: 'routine',
   approvalOf: ({ entries }) =>

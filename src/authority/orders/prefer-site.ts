@@ -5,6 +5,7 @@ import { orderKind } from './kind.js';
 
 /** Where the leader should be; null: anywhere. The leader then transfers leadership there (src/node/raft-target.ts). */
 export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(text({ min: 1, max: 64 })) }), {
+  notes: { site: 'where the leader should be; `null`: anywhere' },
   roles: ['admin'],
   approval: 'routine',
   record: 'sitePreference',

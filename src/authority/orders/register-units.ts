@@ -21,6 +21,10 @@ export const registerUnits = orderKind(
   }),
   {
     since: 6,
+    notes: {
+      replaces: 'the `details` seen, or `null`',
+      details: '[certificates](formats.md#time-stamping-units)',
+    },
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'units',

@@ -9,6 +9,7 @@ import { orderKind } from './kind.js';
 export const releaseClock = orderKind(
   orderFormat('releaseClock', { clock: node, what: oneOf(clockReleases), reason }),
   {
+    notes: { clock: 'node', what: '`latch`, `highWater`, `leap`' },
     roles: ['admin'],
     approval: 'permits',
     // What the clock latches after its release is another matter.

@@ -18,6 +18,7 @@ export const renewIssuer = orderKind(
   orderFormat('renewIssuer', { node, certificate: bytes({ min: 1, max: 8192 }) }),
   {
     since: 6,
+    notes: { certificate: 'a new one for its issuing key, or for a new key in its place' },
     roles: ['admin'],
     approval: 'permits',
     record: 'issuerRenewed',

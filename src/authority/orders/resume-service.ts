@@ -13,6 +13,7 @@ export const resumeService = orderKind(
   }),
   {
     since: 6,
+    notes: { service: 'leaf of the order' },
     roles: ['admin'],
     approval: 'permits',
     record: 'serviceResumed',

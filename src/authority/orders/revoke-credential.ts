@@ -9,6 +9,7 @@ import { orderKind } from './kind.js';
 /** Somebody else may have the key: it is refused for ever, for every device that has it. */
 export const revokeCredential = orderKind(orderFormat('revokeCredential', { device, spki, reason }), {
   since: 6,
+  notes: { spki: 'refused for ever: somebody else may have it' },
   roles: ['admin', 'security-officer'],
   approval: 'atOnce',
   record: 'credential',

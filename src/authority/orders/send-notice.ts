@@ -33,6 +33,13 @@ const format = orderFormat('sendNotice', {
 /** Tells subscribers what no node can know by itself. */
 export const sendNotice = orderKind(format, {
   since: 6,
+  notes: {
+    about: '`interruption`, `recovery`, `disclosure`',
+    subscriber: '`null`: all',
+    site: '`null`: all',
+    until: 'both TAI ns or `null`',
+    details: 'UTF-8 text',
+  },
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'noticeOrder',

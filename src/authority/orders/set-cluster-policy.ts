@@ -26,6 +26,7 @@ export const setClusterPolicy = orderKind(
     change,
   }),
   {
+    notes: { basedOn: 'version seen' },
     roles: ['admin'],
     needs: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
     approval: 'permits',

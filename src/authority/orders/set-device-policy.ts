@@ -9,6 +9,7 @@ import { orderKind } from './kind.js';
 
 /** Replaces the device's overrides of the audit policy as a whole. */
 export const setDevicePolicy = orderKind(orderFormat('setDevicePolicy', { device, policy: auditPolicy }), {
+  notes: { policy: 'replaces all overrides' },
   roles: ['admin', 'operator'],
   approval: 'permits',
   record: 'devicePolicy',

@@ -21,6 +21,7 @@ export const setNoticeText = orderKind(
   }),
   {
     since: 6,
+    notes: { details: 'the [text](formats.md#notices) as UTF-8; `null`: the built-in one' },
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'noticeText',

@@ -21,6 +21,11 @@ export const setSubscriber = orderKind(
   }),
   {
     since: 6,
+    notes: {
+      replaces: 'the `details` seen, or `null`',
+      details: '[name, language, contacts](formats.md#notices)',
+      again: 'notices from this one on are owed again, or `null`',
+    },
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'subscriber',

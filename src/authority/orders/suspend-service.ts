@@ -22,6 +22,11 @@ export const suspendService = orderKind(
   }),
   {
     since: 6,
+    notes: {
+      scope: '`{of, name}`: `all`, or a `site`, `subscriber`, `device`',
+      from: 'TAI ns; `null`: an emergency, at once',
+      until: 'TAI ns; `null`: until it is ordered',
+    },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'atOnce',
     isGrave: ({ from }) => from !== null,
