@@ -58,7 +58,7 @@ export function alteredBuild(
  */
 export const killAtStep: readonly Alteration[] = [
   {
-    file: 'src/host/daemon.js',
+    file: 'src/host/world.js',
     find: 'hooks: { fatal: options.fatal, removed: options.removed }',
     replace: `hooks: {
       fatal: options.fatal,
@@ -69,8 +69,8 @@ export const killAtStep: readonly Alteration[] = [
     }`,
   },
   {
-    file: 'src/host/daemon.js',
-    find: 'export async function startDaemon(',
+    file: 'src/host/world.js',
+    find: 'export async function openWorld(',
     replace: `import { readFileSync as testRead, renameSync as testRename } from 'node:fs';
 function testStep(step) {
   const file = process.env.TAA_TEST_KILL_FILE;
@@ -83,7 +83,7 @@ function testStep(step) {
   }
   process.kill(process.pid, 'SIGKILL');
 }
-export async function startDaemon(`,
+export async function openWorld(`,
   },
 ];
 
