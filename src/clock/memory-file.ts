@@ -2,10 +2,10 @@
  * The file that keeps the clock's memory over a restart. It is replaced atomically: a crash at any point leaves the old or the
  * new version, complete.
  *
- * Two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. On another host or clocksource the drift is
- * dropped, because it describes an oscillator. Everything that restricts (latches, epoch, high-water mark, back-off, budget)
- * is kept, because dropping it would lift the restriction. A damaged file may have held a latch, so the clock then starts
- * quarantined.
+ * Two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. On another host or clocksource, and on a host that
+ * cannot be told from others, the drift is dropped, because it describes an oscillator. Everything that restricts (latches, epoch,
+ * high-water mark, back-off, budget) is kept, because dropping it would lift the restriction. A damaged file may have held a latch, so
+ * the clock then starts quarantined.
  */
 
 import { createHash } from 'node:crypto';
@@ -23,13 +23,21 @@ const READABLE: readonly unknown[] = [1, 2, VERSION];
 
 /** The oscillator that a memory belongs to. */
 export interface OscillatorIdentity {
-  readonly host: string;
+  /** Null if unknown, and then not the same as any other; in the file it is the empty text. */
+  readonly host: string | null;
   readonly clocksource: string;
 }
 
-function readMachineId(): string | null {
+const MACHINE_ID = '/etc/machine-id';
+
+/**
+ * Images come with a file that is empty or says `uninitialized` (machine-id(5)), or with none: that is the same on all their hosts. So is
+ * the name of a container, which therefore cannot stand in.
+ */
+export function readMachineId(path = MACHINE_ID): string | null {
   try {
-    return readFileSync('/etc/machine-id', 'utf8').trim();
+    const id = readFileSync(path, 'utf8').trim();
+    return /^(?!0+$)[0-9a-f]{32}$/i.test(id) ? id : null;
   } catch {
     return null;
   }
@@ -38,7 +46,7 @@ function readMachineId(): string | null {
 /** @param clocksourcePath file with the name of the kernel's clocksource; that of Linux by default */
 export function readOscillatorIdentity(clocksourcePath?: string): OscillatorIdentity {
   return {
-    host: readMachineId() ?? hostname(),
+    host: process.platform === 'linux' ? readMachineId() : hostname(),
     clocksource: readClocksource(clocksourcePath) ?? 'unknown',
   };
 }
@@ -73,7 +81,10 @@ function parseBody(body: string): { identity: OscillatorIdentity; memory: ClockM
   const memory = decodeMemory(JSON.stringify(parsed.memory ?? null));
   return memory === null
     ? null
-    : { identity: { host: parsed.host, clocksource: parsed.clocksource }, memory };
+    : {
+        identity: { host: parsed.host === '' ? null : parsed.host, clocksource: parsed.clocksource },
+        memory,
+      };
 }
 
 /** Checks and decodes the text of a memory file. */
@@ -89,12 +100,19 @@ export function interpretMemory(text: string, identity: OscillatorIdentity, wall
       wallNs,
     );
   }
-  const same = parsed.identity.host === identity.host && parsed.identity.clocksource === identity.clocksource;
-  if (same) return { memory: parsed.memory, problem: null };
-  return {
-    memory: { ...parsed.memory, driftPpb: null },
-    problem: `the clock memory is of ${parsed.identity.host}/${parsed.identity.clocksource}; its drift was dropped`,
-  };
+  const doubt = doubtAbout(parsed.identity, identity);
+  // Without a drift nothing is lost, and a host that stays unknown need not say so at each start.
+  if (doubt === null || (identity.host === null && parsed.memory.driftPpb === null))
+    return { memory: parsed.memory, problem: null };
+  return { memory: { ...parsed.memory, driftPpb: null }, problem: `${doubt}; its drift was dropped` };
+}
+
+/** Why a memory may be of another oscillator than the present one; null if it is of this one. */
+function doubtAbout(stored: OscillatorIdentity, present: OscillatorIdentity): string | null {
+  if (present.host === null)
+    return `the clock memory may be of another host, since ${MACHINE_ID} names none (in a container, mount that of the host)`;
+  if (stored.host === present.host && stored.clocksource === present.clocksource) return null;
+  return `the clock memory is of ${stored.host ?? 'an unknown host'}/${stored.clocksource}`;
 }
 
 /**
@@ -127,7 +145,7 @@ export function loadMemory(
 }
 
 export function memoryText(memory: ClockMemory, identity: OscillatorIdentity): string {
-  const body = `{"version":${VERSION},"host":${JSON.stringify(identity.host)},"clocksource":${JSON.stringify(identity.clocksource)},"memory":${encodeMemory(memory)}}`;
+  const body = `{"version":${VERSION},"host":${JSON.stringify(identity.host ?? '')},"clocksource":${JSON.stringify(identity.clocksource)},"memory":${encodeMemory(memory)}}`;
   return `${body}\n${digest(body)}\n`;
 }
 
