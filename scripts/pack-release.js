@@ -1,30 +1,63 @@
 // `npm run pack-release [-- DIR]`: the whole release in one file, taa-VERSION.tgz: programs, libraries, documents, and the packages that
 // they need, as tested. Unlike the result of `npm pack`, it is never without the build, and names no script that npm might run when it is
-// installed: npm has such a script approved.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+// installed: npm has such a script approved. With --deb or --image the same release is packed together with a Node.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { build } from './build.js';
-import { readCommandLine } from './command-line.js';
+import { readCommandLine, wrongUse } from './command-line.js';
 import { packFolder } from './pack-folder.js';
+import { debTools, packDeb } from './pack/deb.js';
+import { imageTools, packImage } from './pack/image.js';
+import { findNode, layOutProgram, programTools } from './pack/program.js';
+import { copyRelease } from './pack/release.js';
+import { CannotPack, requireTools } from './pack/tools.js';
 
-const usage =
-  'usage: npm run pack-release [-- DIR]; the package is written to DIR, by default the current directory';
-const [destination = '.'] = readCommandLine(usage).positionals;
-const root = join(import.meta.dirname, '..');
-const folder = join(root, 'dist', 'release');
-const readJson = (...path) => JSON.parse(readFileSync(join(root, ...path), 'utf8'));
+const usage = `usage: npm run pack-release [-- [--deb] [--image] [--node FOLDER] [DIR]]
+Writes taa-VERSION.tgz to DIR, by default the current directory. On Debian or Ubuntu, for the processor of this machine, instead:
+  --deb            a Debian package
+  --image          a container image, as an archive for "podman load" or "docker load"
+  --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this`;
+const { values, positionals } = readCommandLine(usage, {
+  deb: { type: 'boolean' },
+  image: { type: 'boolean' },
+  node: { type: 'string' },
+});
+const isWithNode = values.deb || values.image;
+if (positionals.length > 1) wrongUse(usage, 'give one directory');
+if (values.node !== undefined && !isWithNode) wrongUse(usage, '--node belongs to --deb or --image');
+const destination = resolve(positionals[0] ?? '.');
 
-build();
-const { scripts, ...manifest } = readJson('package.json');
-delete manifest.devDependencies;
-const { packages } = readJson('node_modules', '.package-lock.json');
-const needed = Object.keys(packages).filter(
-  (path) => !packages[path].dev && /^node_modules\/(@[^/]+\/)?[^/]+$/.test(path),
-);
-rmSync(folder, { recursive: true, force: true });
-for (const path of [...manifest.files, 'README.md', 'LICENSE', ...needed])
-  cpSync(join(root, path), join(folder, path), { recursive: true });
-const kept = { 'build-rocksdb': scripts['build-rocksdb'] };
-writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ ...manifest, scripts: kept }, null, 2)}\n`);
-packFolder(folder, destination);
-rmSync(folder, { recursive: true });
+function packTarball(work) {
+  build();
+  copyRelease(work);
+  packFolder(work, destination);
+}
+
+async function packWithNode(work) {
+  requireTools({ ...programTools, ...(values.deb && debTools), ...(values.image && imageTools) });
+  const node = findNode(values.node);
+  if (node.major < 22)
+    console.error(
+      `warning: Node ${node.version} gets no more security updates; give a newer one with --node`,
+    );
+  build();
+  mkdirSync(destination, { recursive: true });
+  // What is packed must be readable by the account of the service, whoever packs it.
+  process.umask(0o022);
+  const program = layOutProgram(join(work, 'root'), node);
+  // The image first: the package adds its own files to the same folder.
+  if (values.image) console.log(await packImage(program, join(work, 'image'), destination));
+  if (values.deb) console.log(await packDeb(program, destination));
+}
+
+const work = mkdtempSync(join(tmpdir(), 'taa-release-'));
+process.on('exit', () => rmSync(work, { recursive: true, force: true }));
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
+try {
+  await (isWithNode ? packWithNode : packTarball)(work);
+} catch (error) {
+  if (!(error instanceof CannotPack) && error.syscall === undefined) throw error;
+  console.error(error.message);
+  process.exitCode = 1;
+}

@@ -1,0 +1,104 @@
+// The Debian package: the program with its units, manual pages and completion. What it does to a machine stands in deploy/debian.
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { taactlPages, taadPage } from './manual.js';
+import { HOME, NODE } from './program.js';
+import { librariesOf, link, packagesOf, run, write } from './tools.js';
+
+export const debTools = { '/usr/bin/dpkg-deb': 'dpkg' };
+
+const NEEDRESTART = '/etc/needrestart/conf.d/taad.conf';
+const completions = {
+  bash: (name) => `usr/share/bash-completion/completions/${name}`,
+  zsh: (name) => `usr/share/zsh/vendor-completions/_${name}`,
+};
+
+const writeCompressed = (path, text) => write(`${path}.gz`, gzipSync(text, { level: 9 }));
+const deployed = ({ root }, name) => readFileSync(join(root, HOME, 'deploy', name), 'utf8');
+/** What a program of the package prints, under the Node of the package. */
+const ask = ({ root }, name, ...args) => run(join(root, NODE), [join(root, 'usr/bin', name), ...args]);
+
+async function addHelp(program) {
+  const { describeProgram } = await import('../../dist/cmd/taactl/description.js');
+  const pages = [
+    taadPage(ask(program, 'taad', '--help'), program),
+    ...taactlPages(await describeProgram(), ask(program, 'taactl', '--help'), program),
+  ];
+  for (const { name, section, text } of pages)
+    writeCompressed(join(program.root, `usr/share/man/man${section}/${name}.${section}`), text);
+  for (const name of ['taactl'])
+    for (const [shell, path] of Object.entries(completions))
+      write(join(program.root, path(name)), ask(program, name, 'completion', shell));
+}
+
+function addDocuments(program, { Version, Maintainer }) {
+  const folder = join(program.root, 'usr/share/doc/taad');
+  link(join(folder, 'docs'), '../../../lib/taad/docs');
+  write(join(folder, 'copyright'), deployed(program, 'debian/copyright'));
+  const date = program.date.toUTCString().replace('GMT', '+0000');
+  const entry = `  * Release ${program.version} with Node ${program.nodeVersion}.`;
+  writeCompressed(
+    join(folder, 'changelog'),
+    `taad (${Version}) stable; urgency=medium\n\n${entry}\n\n -- ${Maintainer}  ${date}\n`,
+  );
+}
+
+/** The packages of the libraries, and of the C library the oldest version that has all which the binaries ask for. */
+function dependencies({ binaries }) {
+  const minors = binaries.flatMap((binary) => {
+    const [, own] = run('ldd', ['-v', binary]).split(/^\t\/.*:$/m);
+    return [...own.matchAll(/\(GLIBC_2\.(\d+)/g)].map(([, minor]) => Number(minor));
+  });
+  const libraries = packagesOf(librariesOf(binaries));
+  return [
+    'adduser',
+    ...libraries.map((name) => (name === 'libc6' ? `libc6 (>= 2.${Math.max(...minors)})` : name)),
+  ];
+}
+
+function addControl(program, fields) {
+  const { root } = program;
+  // Node's own listing would follow links.
+  const files = run('find', [root, '-type', 'f', '-print0']).split('\0').filter(Boolean).sort();
+  const kibibytes = files.reduce((sum, file) => sum + Math.ceil(statSync(file).size / 1024), 0);
+  const md5 = (file) => createHash('md5').update(readFileSync(file)).digest('hex');
+  const sums = files.filter((file) => file !== join(root, NEEDRESTART));
+  const lines = Object.entries({ ...fields, 'Installed-Size': kibibytes }).map(
+    (field) => `${field.join(': ')}\n`,
+  );
+  write(join(root, 'DEBIAN/control'), lines.join('') + deployed(program, 'debian/control'));
+  write(join(root, 'DEBIAN/md5sums'), sums.map((file) => `${md5(file)}  ${relative(root, file)}\n`).join(''));
+  write(join(root, 'DEBIAN/conffiles'), `${NEEDRESTART}\n`);
+  for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
+    write(join(root, 'DEBIAN', script), deployed(program, `debian/${script}`), 0o755);
+}
+
+/** @returns the name of the package in `destination` */
+export async function packDeb(program, destination) {
+  const { DEBFULLNAME = 'TAA maintainers', DEBEMAIL = 'taa@example.jp' } = process.env;
+  const fields = {
+    Package: 'taad',
+    // The same release with a newer Node is an upgrade. To dpkg, ~ comes before the release, as - does to npm.
+    Version: `${program.version.replaceAll('-', '~')}+node${program.nodeVersion}`,
+    Architecture: program.architecture,
+    Maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,
+    Depends: dependencies(program).join(', '),
+  };
+  for (const unit of ['taad.service', 'taad-backup.service', 'taad-backup.timer'])
+    write(join(program.root, 'lib/systemd/system', unit), deployed(program, unit));
+  write(join(program.root, NEEDRESTART), deployed(program, 'debian/needrestart.conf'));
+  await addHelp(program);
+  addDocuments(program, fields);
+  addControl(program, fields);
+  const name = `taad_${fields.Version}_${fields.Architecture}.deb`;
+  // Ubuntu would choose zstd, which the dpkg of Debian 11 cannot read.
+  const env = {
+    DPKG_DEB_COMPRESSOR_TYPE: 'xz',
+    ...process.env,
+    SOURCE_DATE_EPOCH: String(program.date / 1000),
+  };
+  run('dpkg-deb', ['--root-owner-group', '--build', program.root, join(destination, name)], { env });
+  return name;
+}

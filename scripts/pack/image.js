@@ -1,0 +1,139 @@
+// The container image, made without a daemon or a base image: the program, and of this machine's Debian the few files that it loads.
+// The archive is an OCI image layout, with the manifest.json that older Docker reads instead.
+import { createHash } from 'node:crypto';
+import { chmodSync, createReadStream, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { CannotPack, librariesOf, packagesOf, run, write } from './tools.js';
+
+export const imageTools = { '/usr/bin/tini': 'tini', '/usr/bin/prlimit': 'util-linux' };
+
+/** A number, so that Kubernetes can tell that it is not root. */
+const ACCOUNT = 65532;
+const DATA = 'var/lib/taad';
+
+const entrypoint = [
+  // The first process of a container cannot be killed from inside, and a node whose disk has failed ends by killing itself.
+  ...['/usr/bin/tini', '--'],
+  // A core file would hold the decrypted private keys, and a pod cannot set this limit.
+  ...['/usr/bin/prlimit', '--core=0', '--'],
+  '/usr/bin/taad',
+];
+
+/** Everything but the program, in `root`. */
+function layOutSystem(root, program) {
+  // Before that, looking up a name loads libraries that ldd does not list.
+  const [, minor] = /^glibc 2\.(\d+)/.exec(run('getconf', ['GNU_LIBC_VERSION'])) ?? [];
+  if (!(Number(minor) >= 34))
+    throw new CannotPack('an image needs Debian 12, Ubuntu 22.04 or later to be made');
+  const tools = Object.keys(imageTools);
+  const files = [...tools, ...librariesOf([...tools, ...program.binaries])];
+  for (const file of files) write(join(root, file), readFileSync(file), 0o755);
+  // Where scanners for known weaknesses look in an image without dpkg.
+  for (const name of packagesOf(files)) {
+    const status = run('dpkg-query', ['--status', `${name}:${program.architecture}`]);
+    write(join(root, 'var/lib/dpkg/status.d', name), status);
+    write(join(root, 'usr/share/doc', name, 'copyright'), readFileSync(`/usr/share/doc/${name}/copyright`));
+  }
+  write(join(root, 'etc/os-release'), readFileSync('/etc/os-release'));
+  write(join(root, 'etc/passwd'), `taad:x:${ACCOUNT}:${ACCOUNT}::/${DATA}:/nonexistent\n`);
+  write(join(root, 'etc/group'), `taad:x:${ACCOUNT}:\n`);
+  write(join(root, 'etc/nsswitch.conf'), 'hosts: files dns\n');
+  // Empty, which taad takes for an unknown host: that of the host is mounted here.
+  write(join(root, 'etc/machine-id'), '');
+  for (const folder of ['etc/taad', 'tmp']) mkdirSync(join(root, folder));
+  chmodSync(join(root, 'tmp'), 0o1777);
+  mkdirSync(join(root, DATA), { mode: 0o700 });
+}
+
+/** No `Volumes`: a node whose disk was forgotten must fail, and not vote from a volume that vanishes with its container. */
+function configuration(program, layers) {
+  const unit = readFileSync(join(program.root, 'usr/lib/taad/deploy/taad.service'), 'utf8');
+  const environment = [...unit.matchAll(/^Environment=(.*)$/gm)].map(([, setting]) => setting);
+  return {
+    created: program.date.toISOString(),
+    architecture: program.architecture,
+    os: 'linux',
+    config: {
+      User: `${ACCOUNT}:${ACCOUNT}`,
+      Env: ['PATH=/usr/bin', ...environment],
+      Entrypoint: entrypoint,
+      Cmd: ['--config', '/etc/taad/taad.yaml'],
+      WorkingDir: '/',
+      Labels: {
+        'org.opencontainers.image.title': 'taad',
+        'org.opencontainers.image.description': program.description,
+        'org.opencontainers.image.version': `${program.version}+node${program.nodeVersion}`,
+      },
+    },
+    rootfs: { type: 'layers', diff_ids: layers.map(({ digest }) => digest) },
+  };
+}
+
+const tar = ({ date }, owner, args) =>
+  run('tar', [
+    ...['--format=gnu', '--sort=name', `--mtime=${date.toISOString()}`],
+    ...['--numeric-owner', `--owner=${owner}`, `--group=${owner}`],
+    ...args,
+  ]);
+
+const pathOf = ({ digest }) => `blobs/${digest.replace(':', '/')}`;
+
+/** Has `make` write a file, and moves it into the layout under its hash. @returns its descriptor */
+async function addBlob(layout, type, make) {
+  const file = join(layout, 'new');
+  make(file);
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(file, { highWaterMark: 2 ** 20 })) hash.update(chunk);
+  const digest = `sha256:${hash.digest('hex')}`;
+  const blob = { mediaType: `application/vnd.oci.image.${type}`, digest, size: statSync(file).size };
+  renameSync(file, join(layout, pathOf(blob)));
+  return blob;
+}
+
+/** Not compressed, as `docker save` has them: a push does that. */
+async function addLayers(layout, system, program) {
+  layOutSystem(system, program);
+  return [
+    await addBlob(layout, 'layer.v1.tar', (file) => {
+      tar(program, 0, ['-cf', file, '-C', system, `--exclude=./${DATA}`, '.']);
+      // A new volume of Docker or Podman takes its owner from here.
+      tar(program, ACCOUNT, ['-rf', file, '-C', system, `./${DATA}`]);
+    }),
+    await addBlob(layout, 'layer.v1.tar', (file) => tar(program, 0, ['-cf', file, '-C', program.root, '.'])),
+  ];
+}
+
+/** @returns the name of the archive in `destination` */
+export async function packImage(program, work, destination) {
+  const layout = join(work, 'layout');
+  mkdirSync(join(layout, 'blobs/sha256'), { recursive: true });
+  const json = (value) => (file) => write(file, JSON.stringify(value));
+  const layers = await addLayers(layout, join(work, 'system'), program);
+  const config = await addBlob(layout, 'config.v1+json', json(configuration(program, layers)));
+  const mediaType = 'application/vnd.oci.image.manifest.v1+json';
+  const manifest = await addBlob(
+    layout,
+    'manifest.v1+json',
+    json({ schemaVersion: 2, mediaType, config, layers }),
+  );
+  // A name without a registry would be looked for at a public one, where anybody may own it.
+  const image = `localhost/taad:${program.version}`;
+  const annotations = { 'org.opencontainers.image.ref.name': image, 'io.containerd.image.name': image };
+  const files = {
+    'oci-layout': { imageLayoutVersion: '1.0.0' },
+    'index.json': { schemaVersion: 2, manifests: [{ ...manifest, annotations }] },
+    'manifest.json': [{ Config: pathOf(config), RepoTags: [image], Layers: layers.map(pathOf) }],
+  };
+  for (const [name, value] of Object.entries(files)) json(value)(join(layout, name));
+  const name = `taad_${program.version}+node${program.nodeVersion}_${program.architecture}.oci.tar`;
+  tar(program, 0, [
+    '--force-local',
+    '-cf',
+    join(destination, name),
+    '-C',
+    layout,
+    ...Object.keys(files),
+    'blobs',
+  ]);
+  return name;
+}

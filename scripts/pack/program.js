@@ -1,0 +1,82 @@
+// What package and image have in common: the release in /usr/lib/taad with a Node of its own, and its programs in /usr/bin.
+// Debian 12 has Node 18, which is too old. And one that comes with the program changes only with it, at one site after the other.
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { copyRelease } from './release.js';
+import { CannotPack, link, run, write } from './tools.js';
+
+export const HOME = '/usr/lib/taad';
+export const NODE = `${HOME}/bin/node`;
+export const programTools = { '/usr/bin/dpkg-query': 'dpkg', '/usr/bin/ldd': 'libc-bin' };
+
+/** Processors for which LevelDB comes compiled: as Node names them → as Debian and images do. */
+const architectures = { x64: 'amd64', arm64: 'arm64' };
+
+export function findNode(given) {
+  const folder = given === undefined ? dirname(dirname(process.execPath)) : resolve(given);
+  const binary = given === undefined ? process.execPath : join(folder, 'bin', 'node');
+  const refuse = (problem) => {
+    throw new CannotPack(`${problem}: unpack an archive from nodejs.org, and give its folder with --node`);
+  };
+  if (!existsSync(binary)) refuse(`there is no ${binary}`);
+  const question = 'JSON.stringify([process.versions.node, process.arch, process.config.variables])';
+  const [version, arch, configured] = JSON.parse(run(binary, ['--print', question]));
+  const [major, minor] = version.split('.').map(Number);
+  if (major < 20 || (major === 20 && minor < 19)) refuse(`${binary} is Node ${version}, older than 20.19`);
+  if (configured.node_shared || configured.node_shared_openssl)
+    refuse(`${binary} needs other files of its distribution`);
+  if (!Object.hasOwn(architectures, arch)) throw new CannotPack(`there is no package for ${arch} processors`);
+  const licence = ['LICENSE', 'share/doc/nodejs/copyright']
+    .map((name) => join(folder, name))
+    .find(existsSync);
+  if (licence === undefined) refuse(`the licence of ${binary} is not in ${folder}`);
+  return { binary, licence, version, major, arch };
+}
+
+/** Removes the binaries of a storage engine that cannot be loaded here. @returns the others */
+function keepOwnBinaries(folder, isOwn) {
+  const kept = [];
+  for (const platform of readdirSync(folder)) {
+    const names = readdirSync(join(folder, platform));
+    const own = names.filter((name) => isOwn(platform) && !name.includes('musl'));
+    for (const name of names) if (!own.includes(name)) rmSync(join(folder, platform, name));
+    if (own.length === 0) rmSync(join(folder, platform), { recursive: true });
+    kept.push(...own.map((name) => join(folder, platform, name)));
+  }
+  return kept;
+}
+
+function replaceIn(file, from, to) {
+  const text = readFileSync(file, 'utf8');
+  if (!text.includes(from)) throw new Error(`${file} no longer says ${from}`);
+  write(file, text.replace(from, to));
+}
+
+/** Fills the folder `root`, which stands for `/`. */
+export function layOutProgram(root, node) {
+  const home = join(root, HOME);
+  const { version, description, bin } = copyRelease(home);
+  mkdirSync(join(home, 'bin'));
+  copyFileSync(node.binary, join(root, NODE));
+  copyFileSync(node.licence, `${join(root, NODE)}.LICENSE`);
+  for (const file of [...Object.values(bin), 'deploy/taad.service', 'deploy/taad-backup.service'])
+    replaceIn(join(home, file), '/usr/bin/env node', NODE);
+  for (const [name, file] of Object.entries(bin)) link(join(root, 'usr/bin', name), `../lib/taad/${file}`);
+  const engines = ['classic-level', 'rocksdb'].flatMap((name) =>
+    keepOwnBinaries(
+      join(home, 'node_modules', name, 'prebuilds'),
+      (platform) => platform === `linux-${node.arch}`,
+    ),
+  );
+  run('chmod', ['-R', 'u=rwX,go=rX', root]);
+  return {
+    root,
+    version,
+    description,
+    nodeVersion: node.version,
+    architecture: architectures[node.arch],
+    binaries: [join(root, NODE), ...engines],
+    // The convention of reproducible builds: with the same date, the same checkout and Node give the same bytes.
+    date: new Date(1000 * Number(process.env.SOURCE_DATE_EPOCH ?? Math.floor(Date.now() / 1000))),
+  };
+}
