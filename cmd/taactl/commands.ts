@@ -5,6 +5,7 @@ import type { Command } from './options.js';
 /** In the order of --help. */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   status: async () => (await import('./status.js')).statusCommand,
+  console: async () => (await import('./console.js')).consoleCommand,
   node: async () => (await import('./node.js')).nodeCommands,
   clock: async () => (await import('./clock.js')).clockCommands,
   client: async () => (await import('./client.js')).clientCommands,

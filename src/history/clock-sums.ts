@@ -10,7 +10,7 @@ import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs } from '../time/types.js
 /** Comparisons of one node: TAA − UTC(NICT). */
 export interface ClockSum {
   readonly node: string;
-  /** Cluster time from which on they were recorded. All belong to one day of UTC. */
+  /** Cluster time from which on they were recorded. All belong to one day of UTC, or to five minutes of TAI. */
   readonly from: TaiNs;
   readonly count: number;
   readonly lowest: DurNs;
@@ -43,7 +43,14 @@ export const comparisonKeys = [
 const SINGLE_SECONDS = 128n;
 const DAY_S = 86_400n;
 
-function beginningOfSum(time: bigint): TaiNs {
+export const DAY = DAY_S * NS_PER_S;
+export const FIVE_MINUTES = 300n * NS_PER_S;
+
+/** Reports and the plot of a year want days; the plot of a day wants five minutes. */
+export type Grain = 'day' | 'minutes';
+
+function beginningOfSum(time: bigint, grain: Grain): TaiNs {
+  if (grain === 'minutes') return taiNs(time - (time % FIVE_MINUTES));
   const second = time / NS_PER_S;
   const ofDay = second % DAY_S;
   return taiNs((ofDay < SINGLE_SECONDS ? second : second - ofDay + SINGLE_SECONDS) * NS_PER_S);
@@ -54,13 +61,13 @@ function beginningOfSum(time: bigint): TaiNs {
  * @param record a `clockComparison`
  * @throws CborError if it cannot be read
  */
-export function comparisonIn(leaf: number, record: CborMap): ClockSum | null {
+export function comparisonIn(leaf: number, record: CborMap, grain: Grain = 'day'): ClockSum | null {
   if (record.get('role') !== 'reference') return null;
   const reader = new CborReader(record, `leaf ${leaf}`);
   const offset = durNs(reader.int64('offset'));
   return {
     node: reader.text('node'),
-    from: beginningOfSum(reader.int64('time')),
+    from: beginningOfSum(reader.int64('time'), grain),
     count: 1,
     lowest: offset,
     highest: offset,

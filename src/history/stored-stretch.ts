@@ -2,7 +2,7 @@
 
 import type { AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
-import { decodeClockSums, type ClockSum } from './clock-sums.js';
+import { decodeClockSums, type ClockSum, type Grain } from './clock-sums.js';
 import { decodeContents, type Contents } from './stretch-contents.js';
 import type { Period, Stretch } from './stretch.js';
 import { decodeSubjects, matching } from './subject-list.js';
@@ -11,8 +11,8 @@ import type { RecordFilter } from './subject.js';
 /** The parts before those of the devices. */
 const CONTENTS = 0;
 const SUBJECTS = 1;
-const CLOCKS = 2;
-const DEVICES = 3;
+const CLOCKS = { day: 2, minutes: 3 };
+const DEVICES = 4;
 
 /** Reads one part of what `GrowingStretch.encode` made. */
 export type ReadPart = (part: number) => Uint8Array;
@@ -53,7 +53,7 @@ export class StoredStretch implements Stretch {
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
   }
 
-  clocks(): readonly ClockSum[] {
-    return decodeClockSums(this.#read(CLOCKS));
+  clocks(grain: Grain = 'day'): readonly ClockSum[] {
+    return decodeClockSums(this.#read(CLOCKS[grain]));
   }
 }

@@ -19,7 +19,7 @@ export interface Contents extends InCommon {
   readonly devices: readonly string[];
 }
 
-const VERSION = 3;
+const VERSION = 4;
 
 export const encodeContents = ({ terms, measured, ...contents }: Contents): Uint8Array =>
   encode({

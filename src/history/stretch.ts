@@ -3,11 +3,12 @@
  * every node, and can be made again at any time.
  */
 
+import type { CborMap } from '../base/cbor.js';
 import { Picker, Repetitions } from '../base/cbor-pick.js';
 import { leafHash } from '../verify/merkle.js';
 import { auditKeys, factIn, instantOf, type AuditFact } from './audit-row.js';
 import { AuditTables } from './audit-table.js';
-import { ClockSums, comparisonIn, comparisonKeys, encodeClockSums, type ClockSum } from './clock-sums.js';
+import { ClockSums, comparisonIn, comparisonKeys, encodeClockSums, type ClockSum, type Grain } from './clock-sums.js';
 import { encodeContents } from './stretch-contents.js';
 import { subjectKeys, subjectOf, type RecordFilter, type Subject } from './subject.js';
 import { encodeSubjects, matching, SubjectList } from './subject-list.js';
@@ -26,7 +27,8 @@ export interface Stretch {
   auditsOf(device: string): readonly AuditFact[];
   /** The leaves of the records that are meant, ascending. */
   leavesAbout(filter: RecordFilter): readonly number[];
-  clocks(): readonly ClockSum[];
+  /** @param grain days, unless it is given */
+  clocks(grain?: Grain): readonly ClockSum[];
 }
 
 /** Both instants belong to it. */
@@ -61,7 +63,7 @@ export function stretchOf(first: number, leaves: readonly Uint8Array[]): Stretch
     },
     auditsOf: (device) => read().auditsOf(device),
     leavesAbout: (filter) => read().leavesAbout(filter),
-    clocks: () => read().clocks(),
+    clocks: (grain) => read().clocks(grain),
   };
 }
 
@@ -70,7 +72,7 @@ export class GrowingStretch implements Stretch {
   readonly first: number;
   readonly #audits = new Map<string, AuditFact[]>();
   readonly #subjects = new SubjectList();
-  readonly #clocks = new ClockSums();
+  readonly #clocks = { day: new ClockSums(), minutes: new ClockSums() };
   readonly #repetitions = new Repetitions();
   #subject: Subject | null = null;
   #measured: Period | null = null;
@@ -99,7 +101,7 @@ export class GrowingStretch implements Stretch {
     if (!this.#repetitions.isRepeatedBy(leaf)) this.#subject = null;
     const subject = (this.#subject ??= subjectOf(subjects.pick(leaf)));
     const fact = subject.device === '' ? null : factIn(this.end, audits.pick(leaf));
-    if (subject.type === 'clockComparison') this.#clocks.add(comparisonIn(this.end, comparisons.pick(leaf)));
+    if (subject.type === 'clockComparison') this.#addComparison(comparisons.pick(leaf));
     this.#subjects.add(subject);
     this.#last = leaf;
     if (fact === null) return;
@@ -110,6 +112,11 @@ export class GrowingStretch implements Stretch {
     if (fact.kind === 'measured') this.#measured = including(this.#measured, instantOf(fact.row));
   }
 
+  #addComparison(record: CborMap): void {
+    this.#clocks.day.add(comparisonIn(this.end, record, 'day'));
+    this.#clocks.minutes.add(comparisonIn(this.end, record, 'minutes'));
+  }
+
   auditsOf(device: string): readonly AuditFact[] {
     return this.#audits.get(device) ?? [];
   }
@@ -118,8 +125,8 @@ export class GrowingStretch implements Stretch {
     return matching(this.#subjects, filter).map((record) => this.first + record);
   }
 
-  clocks(): readonly ClockSum[] {
-    return this.#clocks.all;
+  clocks(grain: Grain = 'day'): readonly ClockSum[] {
+    return this.#clocks[grain].all;
   }
 
   /** Its contents, subjects and clocks, and the audits of each device: what src/store keeps as the parts of one file. */
@@ -135,7 +142,8 @@ export class GrowingStretch implements Stretch {
       devices: [...this.#audits.keys()],
       ...tables.inCommon,
     });
-    return [contents, encodeSubjects(this.#subjects), encodeClockSums(this.clocks()), ...audits];
+    const clocks = [this.clocks('day'), this.clocks('minutes')].map(encodeClockSums);
+    return [contents, encodeSubjects(this.#subjects), ...clocks, ...audits];
   }
 }
 

@@ -2,6 +2,7 @@
 
 import type { Authority } from '../authority/api.js';
 import type { Device } from '../authority/model.js';
+import type { LastResults } from '../rpc/doors.js';
 
 /**
  * `certified`: the lease of its last certificate runs. `expired`: it has run out. `failed`: the last audit found the clock wrong. `stopped`:
@@ -31,22 +32,26 @@ export function countDevices(authority: Known, now: bigint): DeviceCounts {
   return { states, oldestCertificate };
 }
 
-function standingOf(
-  authority: Known,
-  { id, stop, credentials, lastSequence }: Device,
-  now: bigint,
-): { readonly state: DeviceState; readonly age: bigint } {
+function standingOf(authority: Known, device: Device, now: bigint): { readonly state: DeviceState; readonly age: bigint } {
   const without = (state: DeviceState) => ({ state, age: 0n });
-  if (stop !== null || credentials.every(({ suspended }) => suspended)) return without('stopped');
-  if (lastSequence === 0) return without('new');
+  if (device.stop !== null || device.credentials.every(({ suspended }) => suspended)) return without('stopped');
+  if (device.lastSequence === 0) return without('new');
+  const { certified, failed } = lastResultsOf(authority, device);
+  if (failed || certified === null) return without(failed ? 'failed' : 'expired');
+  const age = now - certified.at;
+  return { state: age <= certified.lease ? 'certified' : 'expired', age };
+}
+
+export function lastResultsOf(authority: Known, { id, lastSequence }: Device): LastResults {
+  let failed = false;
   for (let sequence = lastSequence; sequence > 0; sequence--) {
     const audit = authority.audit(id, sequence);
     // The cluster remembers more audits than a lease is long.
     if (audit === undefined) break;
-    if (audit.outcome?.kind === 'failed') return without('failed');
-    if (audit.outcome?.kind !== 'certified') continue;
-    const age = now - (audit.deadline - audit.policy.voidAfter);
-    return { state: age <= audit.policy.lease ? 'certified' : 'expired', age };
+    const { outcome, deadline, policy } = audit;
+    if (outcome?.kind === 'certified')
+      return { certified: { sequence, at: deadline - policy.voidAfter, lease: policy.lease }, failed };
+    failed ||= outcome?.kind === 'failed';
   }
-  return without('expired');
+  return { certified: null, failed };
 }

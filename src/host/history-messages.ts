@@ -4,16 +4,18 @@ import type { ClockSum } from '../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../history/past-audits.js';
 import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
+import type { TrendQuestion, TrendStep } from '../history/trend.js';
 
 export type HistoryQuestion =
   | { readonly kind: 'audits'; readonly audits: AuditQuestion; readonly size: number }
   /** The same as rows, for this node itself. */
   | { readonly kind: 'rows'; readonly audits: AuditQuestion }
   | { readonly kind: 'records'; readonly records: RecordQuestion }
-  | { readonly kind: 'clocks'; readonly clocks: ClockQuestion };
+  | { readonly kind: 'clocks'; readonly clocks: ClockQuestion }
+  | { readonly kind: 'trend'; readonly trend: TrendQuestion };
 
 /** Null: something is missing, and is wanted first. Of audits: a ListAuditsResponse. */
-export type HistoryAnswer = Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | null;
+export type HistoryAnswer = Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
 
 export type ToHistory =
   /** The wanted bundle: encoded, or as the ledger's database holds it. */

@@ -9,6 +9,7 @@ import { auditsIn, eachAuditIn } from '../history/past-audits.js';
 import { clocksIn } from '../history/past-clocks.js';
 import { recordsIn } from '../history/past-records.js';
 import type { Stretch } from '../history/stretch.js';
+import { trendIn } from '../history/trend.js';
 import { decodeBundle } from '../audit/tiles.js';
 import { History } from '../store/history.js';
 import { storedBundle } from '../store/ledger-values.js';
@@ -51,6 +52,8 @@ function answerOf(stretches: readonly Stretch[], question: HistoryQuestion) {
       return recordsIn(stretches, question.records);
     case 'clocks':
       return clocksIn(stretches, question.clocks);
+    case 'trend':
+      return trendIn(stretches, question.trend);
   }
 }
 

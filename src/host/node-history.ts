@@ -12,6 +12,7 @@ import type { ClockSum } from '../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../history/past-audits.js';
 import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
+import type { TrendQuestion, TrendStep } from '../history/trend.js';
 import type { Notifier } from '../node/environment.js';
 import { asked, type DataDirectory } from '../store/index.js';
 import { RpcError } from '../wire/rpc-error.js';
@@ -85,6 +86,11 @@ export class NodeHistory {
   /** @throws RpcError */
   clocks(question: ClockQuestion): Promise<readonly ClockSum[]> {
     return this.#ask(() => ({ kind: 'clocks', clocks: question })) as Promise<readonly ClockSum[]>;
+  }
+
+  /** @throws RpcError */
+  trend(question: TrendQuestion): Promise<readonly TrendStep[]> {
+    return this.#ask(() => ({ kind: 'trend', trend: question })) as Promise<readonly TrendStep[]>;
   }
 
   /** @param end of the log if it is null @throws RpcError */

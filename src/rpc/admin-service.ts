@@ -23,6 +23,7 @@ import type { ClientView, NodeDoors, SubscriberView } from './doors.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
+import { trendAsked } from './trend.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
 const commandLimits = {
@@ -187,7 +188,8 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   drillDays: Object.entries(policy.drillDays ?? {}).map(([drill, days]) => ({ drill, days })),
 });
 
-export function clientToProto({ device, connected, lastAudit, policy }: ClientView): Client {
+export function clientToProto({ device, connected, lastAudit, lastResults, policy }: ClientView): Client {
+  const certified = lastResults?.certified;
   return {
     device: device.id,
     subscriber: device.subscriber,
@@ -206,6 +208,12 @@ export function clientToProto({ device, connected, lastAudit, policy }: ClientVi
     })),
     units: device.standing?.units ?? new Uint8Array(0),
     ownPolicy: Object.keys(device.policy),
+    failed: lastResults?.failed ?? false,
+    ...(certified && {
+      certifiedSequence: certified.sequence,
+      certifiedTaiNs: String(certified.at),
+      leaseEndTaiNs: String(certified.at + certified.lease),
+    }),
     ...(lastAudit === null
       ? {}
       : {
@@ -236,12 +244,14 @@ interface Methods {
     ListAuditsResponse__Output
   >;
   readonly FindEntries: LogServiceDefinition['FindEntries'];
+  readonly GetTrend: LogServiceDefinition['GetTrend'];
 }
 
 export const historyHandlers = (doors: Pick<NodeDoors, 'log' | 'history'>, guard: Guard) =>
   unary<Methods>(guard, {
     ListAudits: (request) => auditsAsked(doors.history, request),
     FindEntries: (request) => entriesAsked(doors, request),
+    GetTrend: (request) => trendAsked(doors.history, request),
   });
 
 export async function auditsAsked(

@@ -9,6 +9,7 @@ import type { SubscriberState } from '../authority/subscribers.js';
 import type { Letter } from '../node/letters.js';
 import type { AuditQuestion } from '../history/past-audits.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
+import type { TrendQuestion, TrendStep } from '../history/trend.js';
 import type { Spread } from '../node/documents.js';
 import type { DocumentPiece } from '../node/environment.js';
 import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
@@ -85,6 +86,7 @@ export interface HistoryDoor {
   records(
     question: Omit<RecordQuestion, 'end'> & { readonly end: number | null },
   ): Promise<RecordAnswer & { readonly size: number }>;
+  trend(question: TrendQuestion): Promise<readonly TrendStep[]>;
 }
 
 export interface ConfirmedReport extends RecordedReport {
@@ -113,6 +115,15 @@ export interface ClientView {
   readonly policy: AuditPolicy;
   readonly connected: boolean;
   readonly lastAudit: Audit | null;
+  readonly lastResults?: LastResults;
+}
+
+/** Of the few audits of a device that the cluster remembers. */
+export interface LastResults {
+  /** The newest that was certified, and the cluster time of its measurement. */
+  readonly certified: { readonly sequence: number; readonly at: bigint; readonly lease: bigint } | null;
+  /** A later one failed. */
+  readonly failed: boolean;
 }
 
 export interface AdminDoor {

@@ -5,6 +5,7 @@ import { recordOf } from '../verify/audit-records.js';
 import { countOf, instantOf, textOf } from '../wire/fields.js';
 import type { FindEntriesRequest__Output } from '../wire/gen/taa/v1/FindEntriesRequest.js';
 import type { GetInclusionProofRequest__Output } from '../wire/gen/taa/v1/GetInclusionProofRequest.js';
+import type { GetTrendRequest__Output } from '../wire/gen/taa/v1/GetTrendRequest.js';
 import type { ListAuditsRequest__Output } from '../wire/gen/taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse } from '../wire/gen/taa/v1/ListAuditsResponse.js';
 import { MalformedMessage } from '../wire/malformed.js';
@@ -13,6 +14,7 @@ import { auditsAsked, entriesAsked } from './admin-service.js';
 import { notTheirs, type Asker } from './asker.js';
 import type { NodeDoors } from './doors.js';
 import { proofAsked } from './log-service.js';
+import { trendAsked } from './trend.js';
 
 type Doors = Pick<NodeDoors, 'log' | 'history'>;
 
@@ -36,15 +38,24 @@ function deviceIn(leaf: Uint8Array | undefined): string | null {
   return evidenceTypes.includes(record?.get('type')) && typeof device === 'string' ? device : null;
 }
 
+function requireOwnPeriod(request: Pick<ListAuditsRequest__Output, 'device' | 'fromTaiNs' | 'toTaiNs'>, asker: Asker): void {
+  asker.requireDevice(textOf('device', request.device, 128));
+  const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
+  if (to === 0n || to - from > BigInt(OWN_AUDITS_DAYS) * 86_400n * NS_PER_S)
+    throw new MalformedMessage('to_tai_ns', `one call covers at most ${OWN_AUDITS_DAYS} days`);
+}
+
+export function ownTrend({ history }: Doors, request: GetTrendRequest__Output, asker: Asker) {
+  requireOwnPeriod(request, asker);
+  return trendAsked(history, request);
+}
+
 export async function ownAudits(
   { history }: Doors,
   request: ListAuditsRequest__Output,
   asker: Asker,
 ): Promise<ListAuditsResponse> {
-  asker.requireDevice(textOf('device', request.device, 128));
-  const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
-  if (to === 0n || to - from > BigInt(OWN_AUDITS_DAYS) * 86_400n * NS_PER_S)
-    throw new MalformedMessage('to_tai_ns', `one call covers at most ${OWN_AUDITS_DAYS} days`);
+  requireOwnPeriod(request, asker);
   // It is encoded already, and sent as it is (../wire/descriptor.ts).
   return (await auditsAsked(history, request)) as ListAuditsResponse;
 }

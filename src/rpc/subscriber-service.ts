@@ -16,7 +16,7 @@ import type { Caller, ClockMessage, NodeDoors } from './doors.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
 import { checkpointAsked } from './log-service.js';
-import { ownAudits, ownEvidence, ownProof } from './own-evidence.js';
+import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import type { Turns } from './turns.js';
 
 export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns) {
@@ -88,6 +88,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
     }),
 
     ListAudits: inTurn((request, asker) => ownAudits(doors, request, asker)),
+    GetTrend: inTurn((request, asker) => ownTrend(doors, request, asker)),
     FindEntries: inTurn((request, asker) => ownEvidence(doors, request, asker)),
     GetInclusionProof: inTurn((request, asker) => ownProof(doors, request, asker)),
 

@@ -3,6 +3,7 @@
 import { eachAuditIn } from '../../src/history/past-audits.js';
 import { recordsIn } from '../../src/history/past-records.js';
 import { GrowingStretch } from '../../src/history/stretch.js';
+import { trendIn } from '../../src/history/trend.js';
 import type { HistoryDoor } from '../../src/rpc/doors.js';
 import { recordOf } from '../../src/verify/audit-records.js';
 import { encode } from '../../src/base/cbor.js';
@@ -18,6 +19,7 @@ export function fakeHistory(leaves: readonly Uint8Array[]): HistoryDoor {
   return {
     audits: (question) =>
       Promise.resolve(encodePastAudits(leaves.length, (found) => eachAuditIn([all()], question, found))),
+    trend: (question) => Promise.resolve(trendIn([all()], question)),
     records: ({ end, ...question }) =>
       Promise.resolve({
         ...recordsIn([all()], { ...question, end: end ?? leaves.length }),

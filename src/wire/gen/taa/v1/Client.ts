@@ -70,6 +70,22 @@ export interface Client {
    * Names the detached body with the certificates of its time-stamping units (GetBody), 32 bytes; empty if there are none.
    */
   'units'?: (Buffer | Uint8Array | string);
+  /**
+   * Sequence number of its newest certified audit; 0 if none of its last 8 was certified.
+   */
+  'certifiedSequence'?: (number | string | Long);
+  /**
+   * Cluster time of that audit's measurement. Unit: TAI ns; 0 without one.
+   */
+  'certifiedTaiNs'?: (number | string | Long);
+  /**
+   * That time plus the audit's lease. A stop or a failed audit ends the lease earlier. Unit: TAI ns; 0 without one.
+   */
+  'leaseEndTaiNs'?: (number | string | Long);
+  /**
+   * One of its last 8 audits failed, and no later one was certified.
+   */
+  'failed'?: (boolean);
 }
 
 export interface Client__Output {
@@ -137,4 +153,20 @@ export interface Client__Output {
    * Names the detached body with the certificates of its time-stamping units (GetBody), 32 bytes; empty if there are none.
    */
   'units': (Buffer);
+  /**
+   * Sequence number of its newest certified audit; 0 if none of its last 8 was certified.
+   */
+  'certifiedSequence': (string);
+  /**
+   * Cluster time of that audit's measurement. Unit: TAI ns; 0 without one.
+   */
+  'certifiedTaiNs': (string);
+  /**
+   * That time plus the audit's lease. A stop or a failed audit ends the lease earlier. Unit: TAI ns; 0 without one.
+   */
+  'leaseEndTaiNs': (string);
+  /**
+   * One of its last 8 audits failed, and no later one was certified.
+   */
+  'failed': (boolean);
 }

@@ -18,6 +18,8 @@ import type { GetReceiptRequest as _taa_v1_GetReceiptRequest, GetReceiptRequest_
 import type { GetReceiptResponse as _taa_v1_GetReceiptResponse, GetReceiptResponse__Output as _taa_v1_GetReceiptResponse__Output } from '../../taa/v1/GetReceiptResponse.js';
 import type { GetTileRequest as _taa_v1_GetTileRequest, GetTileRequest__Output as _taa_v1_GetTileRequest__Output } from '../../taa/v1/GetTileRequest.js';
 import type { GetTileResponse as _taa_v1_GetTileResponse, GetTileResponse__Output as _taa_v1_GetTileResponse__Output } from '../../taa/v1/GetTileResponse.js';
+import type { GetTrendRequest as _taa_v1_GetTrendRequest, GetTrendRequest__Output as _taa_v1_GetTrendRequest__Output } from '../../taa/v1/GetTrendRequest.js';
+import type { GetTrendResponse as _taa_v1_GetTrendResponse, GetTrendResponse__Output as _taa_v1_GetTrendResponse__Output } from '../../taa/v1/GetTrendResponse.js';
 import type { ListAuditsRequest as _taa_v1_ListAuditsRequest, ListAuditsRequest__Output as _taa_v1_ListAuditsRequest__Output } from '../../taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse as _taa_v1_ListAuditsResponse, ListAuditsResponse__Output as _taa_v1_ListAuditsResponse__Output } from '../../taa/v1/ListAuditsResponse.js';
 import type { TailRequest as _taa_v1_TailRequest, TailRequest__Output as _taa_v1_TailRequest__Output } from '../../taa/v1/TailRequest.js';
@@ -147,6 +149,21 @@ export interface LogServiceClient extends grpc.Client {
   getTile(argument: _taa_v1_GetTileRequest, callback: grpc.requestCallback<_taa_v1_GetTileResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The audits of a device, or the comparisons of a node's clock with its references, summed up in steps of time; as complete as ListAudits.
+   */
+  GetTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The audits of a device, or the comparisons of a node's clock with its references, summed up in steps of time; as complete as ListAudits.
+   */
+  getTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * The audits of one device, oldest first. The answer is complete up to `size`, or there is none: a node that is still preparing its
    * index answers CATCHING_UP.
    */
@@ -219,6 +236,11 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   GetTile: grpc.handleUnaryCall<_taa_v1_GetTileRequest__Output, _taa_v1_GetTileResponse>;
   
   /**
+   * The audits of a device, or the comparisons of a node's clock with its references, summed up in steps of time; as complete as ListAudits.
+   */
+  GetTrend: grpc.handleUnaryCall<_taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse>;
+  
+  /**
    * The audits of one device, oldest first. The answer is complete up to `size`, or there is none: a node that is still preparing its
    * index answers CATCHING_UP.
    */
@@ -240,6 +262,7 @@ export interface LogServiceDefinition extends grpc.ServiceDefinition {
   GetInclusionProof: MethodDefinition<_taa_v1_GetInclusionProofRequest, _taa_v1_GetInclusionProofResponse, _taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse__Output>
   GetReceipt: MethodDefinition<_taa_v1_GetReceiptRequest, _taa_v1_GetReceiptResponse, _taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse__Output>
   GetTile: MethodDefinition<_taa_v1_GetTileRequest, _taa_v1_GetTileResponse, _taa_v1_GetTileRequest__Output, _taa_v1_GetTileResponse__Output>
+  GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>
   ListAudits: MethodDefinition<_taa_v1_ListAuditsRequest, _taa_v1_ListAuditsResponse, _taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse__Output>
   Tail: MethodDefinition<_taa_v1_TailRequest, _taa_v1_TailResponse, _taa_v1_TailRequest__Output, _taa_v1_TailResponse__Output>
 }

@@ -22,6 +22,8 @@ import type { GetReceiptRequest as _taa_v1_GetReceiptRequest, GetReceiptRequest_
 import type { GetReceiptResponse as _taa_v1_GetReceiptResponse, GetReceiptResponse__Output as _taa_v1_GetReceiptResponse__Output } from '../../taa/v1/GetReceiptResponse.js';
 import type { GetStatusRequest as _taa_v1_GetStatusRequest, GetStatusRequest__Output as _taa_v1_GetStatusRequest__Output } from '../../taa/v1/GetStatusRequest.js';
 import type { GetStatusResponse as _taa_v1_GetStatusResponse, GetStatusResponse__Output as _taa_v1_GetStatusResponse__Output } from '../../taa/v1/GetStatusResponse.js';
+import type { GetTrendRequest as _taa_v1_GetTrendRequest, GetTrendRequest__Output as _taa_v1_GetTrendRequest__Output } from '../../taa/v1/GetTrendRequest.js';
+import type { GetTrendResponse as _taa_v1_GetTrendResponse, GetTrendResponse__Output as _taa_v1_GetTrendResponse__Output } from '../../taa/v1/GetTrendResponse.js';
 import type { ListAuditsRequest as _taa_v1_ListAuditsRequest, ListAuditsRequest__Output as _taa_v1_ListAuditsRequest__Output } from '../../taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse as _taa_v1_ListAuditsResponse, ListAuditsResponse__Output as _taa_v1_ListAuditsResponse__Output } from '../../taa/v1/ListAuditsResponse.js';
 import type { ListClientsRequest as _taa_v1_ListClientsRequest, ListClientsRequest__Output as _taa_v1_ListClientsRequest__Output } from '../../taa/v1/ListClientsRequest.js';
@@ -187,6 +189,21 @@ export interface SubscriberServiceClient extends grpc.Client {
   getStatus(argument: _taa_v1_GetStatusRequest, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The same summed up in steps of time.
+   */
+  GetTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  GetTrend(argument: _taa_v1_GetTrendRequest, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The same summed up in steps of time.
+   */
+  getTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  getTrend(argument: _taa_v1_GetTrendRequest, callback: grpc.requestCallback<_taa_v1_GetTrendResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * The audits of one device, in a period of at most 92 days.
    */
   ListAudits(argument: _taa_v1_ListAuditsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListAuditsResponse__Output>): grpc.ClientUnaryCall;
@@ -316,6 +333,11 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   GetStatus: grpc.handleUnaryCall<_taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse>;
   
   /**
+   * The same summed up in steps of time.
+   */
+  GetTrend: grpc.handleUnaryCall<_taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse>;
+  
+  /**
    * The audits of one device, in a period of at most 92 days.
    */
   ListAudits: grpc.handleUnaryCall<_taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse>;
@@ -353,6 +375,7 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   GetNotice: MethodDefinition<_taa_v1_GetNoticeRequest, _taa_v1_GetNoticeResponse, _taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse__Output>
   GetReceipt: MethodDefinition<_taa_v1_GetReceiptRequest, _taa_v1_GetReceiptResponse, _taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse__Output>
   GetStatus: MethodDefinition<_taa_v1_GetStatusRequest, _taa_v1_GetStatusResponse, _taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse__Output>
+  GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>
   ListAudits: MethodDefinition<_taa_v1_ListAuditsRequest, _taa_v1_ListAuditsResponse, _taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse__Output>
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>

@@ -1,0 +1,85 @@
+/** A device's audits or a node's comparisons, summed up in steps of time: a year in a few hundred numbers, and no excursion lost. */
+
+import { instantOf, resultOf } from './audit-row.js';
+import { DAY } from './clock-sums.js';
+import { eachAuditIn } from './past-audits.js';
+import type { Period, Stretch } from './stretch.js';
+
+export interface TrendQuestion {
+  readonly of: { readonly device: string } | { readonly node: string };
+  /** The first step begins with it. */
+  readonly period: Period;
+  /** Unit: ns. */
+  readonly step: bigint;
+  /** Stretches outside these leaves are not looked at. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface TrendStep {
+  readonly from: bigint;
+  readonly count: number;
+  /** Of all differences from UTC(NICT); null if none was measured. */
+  readonly range: { readonly lowest: bigint; readonly highest: bigint } | null;
+  /** Of a node: the largest stated bound of the served time. */
+  readonly bound: bigint;
+  /** Failed audits, or comparisons beyond the alarm level. */
+  readonly faults: number;
+  /** Inconclusive and voided audits. */
+  readonly undecided: number;
+}
+
+/** Ascending; steps in which nothing happened are left out. */
+export function trendIn(all: readonly Stretch[], question: TrendQuestion): readonly TrendStep[] {
+  const { of, period, step, start, end } = question;
+  const stretches = all.filter((stretch) => stretch.end > start && stretch.first < end);
+  const steps = new Map<bigint, TrendStep>();
+  const add = (part: TrendStep): void => {
+    const from = part.from - ((part.from - period.from) % step);
+    const known = steps.get(from);
+    steps.set(from, known === undefined ? { ...part, from } : together(known, part));
+  };
+  if ('device' in of) eachAudit(stretches, of.device, period, add);
+  else for (const stretch of stretches) sumsOf(stretch, of.node, question).forEach(add);
+  return [...steps.values()].sort((a, b) => Number(a.from - b.from));
+}
+
+function eachAudit(stretches: readonly Stretch[], device: string, period: Period, add: (part: TrendStep) => void): void {
+  eachAuditIn(stretches, { device, period, from: 0, failed: false, limit: Infinity }, (row) => {
+    const result = resultOf(row);
+    add({
+      from: instantOf(row),
+      count: 1,
+      range: row.found && { lowest: row.found.low, highest: row.found.high },
+      bound: 0n,
+      faults: Number(result === 'failed'),
+      undecided: Number(result === 'inconclusive' || result === 'voided'),
+    });
+  });
+}
+
+const sumsOf = (stretch: Stretch, node: string, { period, step }: TrendQuestion): readonly TrendStep[] =>
+  stretch
+    .clocks(step % DAY === 0n && period.from % DAY === 0n ? 'day' : 'minutes')
+    .filter((sum) => sum.node === node && period.from <= sum.from && sum.from <= period.to)
+    .map(({ from, count, lowest, highest, bound, exceeded }) => ({
+      ...{ from, count, bound },
+      range: { lowest, highest },
+      faults: exceeded,
+      undecided: 0,
+    }));
+
+const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const most = (a: bigint, b: bigint): bigint => (a > b ? a : b);
+
+const together = (a: TrendStep, b: TrendStep): TrendStep => ({
+  from: a.from,
+  count: a.count + b.count,
+  range:
+    a.range === null || b.range === null
+      ? (a.range ?? b.range)
+      : { lowest: least(a.range.lowest, b.range.lowest), highest: most(a.range.highest, b.range.highest) },
+  bound: most(a.bound, b.bound),
+  faults: a.faults + b.faults,
+  undecided: a.undecided + b.undecided,
+});
