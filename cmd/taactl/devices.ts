@@ -3,15 +3,13 @@
  * one device fits. The nodes themselves know only ids.
  */
 
+import { nameOf } from '../../src/operator/device-name.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import type { Client__Output } from '../../src/wire/gen/taa/v1/Client.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import type { Connected } from './settings.js';
 
 type Named = Pick<Client__Output, 'device' | 'identity'>;
-
-/** The last part of taa://<cluster>/client/<name>. */
-const nameOf = ({ identity }: Named): string => identity.slice(identity.lastIndexOf('/') + 1);
 
 /** Ids and names hold no capitals, blanks or full-width letters, but people and their input methods type them. */
 const asWritten = (text: string): string => text.normalize('NFKC').trim().toLowerCase();

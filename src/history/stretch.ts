@@ -8,7 +8,14 @@ import { Picker, Repetitions } from '../base/cbor-pick.js';
 import { leafHash } from '../verify/merkle.js';
 import { auditKeys, factIn, instantOf, type AuditFact } from './audit-row.js';
 import { AuditTables } from './audit-table.js';
-import { ClockSums, comparisonIn, comparisonKeys, encodeClockSums, type ClockSum, type Grain } from './clock-sums.js';
+import {
+  ClockSums,
+  comparisonIn,
+  comparisonKeys,
+  encodeClockSums,
+  type ClockSum,
+  type Grain,
+} from './clock-sums.js';
 import { encodeContents } from './stretch-contents.js';
 import { subjectKeys, subjectOf, type RecordFilter, type Subject } from './subject.js';
 import { encodeSubjects, matching, SubjectList } from './subject-list.js';

@@ -44,7 +44,12 @@ export function trendIn(all: readonly Stretch[], question: TrendQuestion): reado
   return [...steps.values()].sort((a, b) => Number(a.from - b.from));
 }
 
-function eachAudit(stretches: readonly Stretch[], device: string, period: Period, add: (part: TrendStep) => void): void {
+function eachAudit(
+  stretches: readonly Stretch[],
+  device: string,
+  period: Period,
+  add: (part: TrendStep) => void,
+): void {
   eachAuditIn(stretches, { device, period, from: 0, failed: false, limit: Infinity }, (row) => {
     const result = resultOf(row);
     add({

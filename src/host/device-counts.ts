@@ -32,9 +32,14 @@ export function countDevices(authority: Known, now: bigint): DeviceCounts {
   return { states, oldestCertificate };
 }
 
-function standingOf(authority: Known, device: Device, now: bigint): { readonly state: DeviceState; readonly age: bigint } {
+function standingOf(
+  authority: Known,
+  device: Device,
+  now: bigint,
+): { readonly state: DeviceState; readonly age: bigint } {
   const without = (state: DeviceState) => ({ state, age: 0n });
-  if (device.stop !== null || device.credentials.every(({ suspended }) => suspended)) return without('stopped');
+  if (device.stop !== null || device.credentials.every(({ suspended }) => suspended))
+    return without('stopped');
   if (device.lastSequence === 0) return without('new');
   const { certified, failed } = lastResultsOf(authority, device);
   if (failed || certified === null) return without(failed ? 'failed' : 'expired');

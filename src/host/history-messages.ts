@@ -15,7 +15,8 @@ export type HistoryQuestion =
   | { readonly kind: 'trend'; readonly trend: TrendQuestion };
 
 /** Null: something is missing, and is wanted first. Of audits: a ListAuditsResponse. */
-export type HistoryAnswer = Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
+export type HistoryAnswer =
+  Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
 
 export type ToHistory =
   /** The wanted bundle: encoded, or as the ledger's database holds it. */

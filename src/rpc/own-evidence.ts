@@ -38,7 +38,10 @@ function deviceIn(leaf: Uint8Array | undefined): string | null {
   return evidenceTypes.includes(record?.get('type')) && typeof device === 'string' ? device : null;
 }
 
-function requireOwnPeriod(request: Pick<ListAuditsRequest__Output, 'device' | 'fromTaiNs' | 'toTaiNs'>, asker: Asker): void {
+function requireOwnPeriod(
+  request: Pick<ListAuditsRequest__Output, 'device' | 'fromTaiNs' | 'toTaiNs'>,
+  asker: Asker,
+): void {
   asker.requireDevice(textOf('device', request.device, 128));
   const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
   if (to === 0n || to - from > BigInt(OWN_AUDITS_DAYS) * 86_400n * NS_PER_S)

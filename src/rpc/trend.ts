@@ -9,7 +9,10 @@ import type { HistoryDoor } from './doors.js';
 
 const MOST_STEPS = 2_000n;
 
-export async function trendAsked(history: HistoryDoor, request: GetTrendRequest__Output): Promise<GetTrendResponse> {
+export async function trendAsked(
+  history: HistoryDoor,
+  request: GetTrendRequest__Output,
+): Promise<GetTrendResponse> {
   const [device, node] = [textOf('device', request.device, 128), textOf('node', request.node, 64)];
   const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
   const step = lengthOf('step_ns', request.stepNs);

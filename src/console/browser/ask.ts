@@ -1,19 +1,7 @@
 /** Questions to the console's server. */
 
-import { TOKEN_HEADER, type Failure, type Flat, type Route } from '../view/api.js';
+import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../view/api.js';
 import { address } from '../view/html.js';
-
-class Failed extends Error {
-  readonly failure: Failure;
-
-  constructor(failure: Failure) {
-    super(failure.message);
-    this.failure = failure;
-  }
-}
-
-export const failureOf = (error: unknown): Failure =>
-  error instanceof Failed ? error.failure : { kind: 'failed', code: 'INTERNAL', message: String(error) };
 
 /**
  * Moves the token out of the address, where it would be seen and copied. Unlike a cookie, this storage belongs to one port and one tab.

@@ -1,12 +1,11 @@
 /** Keeps a page up to date, and says so when it is not. */
 
-import type { Failure } from '../view/api.js';
+import { failureOf, type Failure } from '../view/api.js';
 import { labelOfMs, timeText } from '../view/format.js';
 import type { Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
 import { failureBanner } from '../view/shell.js';
 import type { Live } from '../view/visit.js';
-import { failureOf } from './ask.js';
 import { places } from './places.js';
 import { render } from './render.js';
 

@@ -1,12 +1,12 @@
 /** The shell: language, colours, and which page the address names. */
 
-import { session as sessionRoute, type PageEntry, type Session } from '../view/api.js';
+import { failureOf, session as sessionRoute, type PageEntry, type Session } from '../view/api.js';
 import { h } from '../view/html.js';
 import { languages, type Language } from '../view/language.js';
 import { shellWords } from '../view/shell-words.js';
 import { failureBanner, masthead } from '../view/shell.js';
 import type { Visit } from '../view/visit.js';
-import { ask, failureOf, takeToken } from './ask.js';
+import { ask, takeToken } from './ask.js';
 import { places } from './places.js';
 import { render } from './render.js';
 import { visitOf } from './visit.js';

@@ -1,12 +1,12 @@
 /** An order from its question to its result. The dialog only proposes: the terminal decides. */
 
+import { failureOf } from '../view/api.js';
 import { h, type Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
 import { banner, button, field, note } from '../view/parts.js';
 import { shellWords } from '../view/shell-words.js';
 import { failureBanner } from '../view/shell.js';
 import type { OrderDialog } from '../view/visit.js';
-import { failureOf } from './ask.js';
 import { places } from './places.js';
 import { render } from './render.js';
 

@@ -1,12 +1,12 @@
 /** A visit to a page, in a browser. */
 
-import type { EncodedFile, Session } from '../view/api.js';
+import { failureOf, type EncodedFile, type Session } from '../view/api.js';
 import { address, h, type Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
 import { shellWords } from '../view/shell-words.js';
 import { failureBanner } from '../view/shell.js';
 import type { Visit } from '../view/visit.js';
-import { ask, failureOf } from './ask.js';
+import { ask } from './ask.js';
 import { keepLive } from './live.js';
 import { showOrder } from './order-dialog.js';
 import { places } from './places.js';

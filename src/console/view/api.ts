@@ -40,6 +40,19 @@ export interface Failure {
   readonly message: string;
 }
 
+/** What a question is rejected with. */
+export class Failed extends Error {
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super(failure.message);
+    this.failure = failure;
+  }
+}
+
+export const failureOf = (error: unknown): Failure =>
+  error instanceof Failed ? error.failure : { kind: 'failed', code: 'INTERNAL', message: String(error) };
+
 export interface PageEntry {
   /** As in the address: #/overview. */
   readonly id: string;

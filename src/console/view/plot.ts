@@ -1,5 +1,7 @@
 /** A plot of lengths over time, as data: ../browser/plot.ts draws it. */
 
+import { h, type Tag } from './html.js';
+
 /** Unit: POSIX ms. */
 export interface Period {
   readonly from: number;
@@ -26,3 +28,12 @@ export interface Plot {
   readonly describe: (index: number) => string;
   readonly onZoom: (period: Period) => void;
 }
+
+export type Key = readonly [ink: Ink, shape: 'band' | 'line' | 'dot' | 'rule', text: string];
+
+export const legend = (keys: readonly Key[]): Tag =>
+  h(
+    'p',
+    { class: 'legend' },
+    keys.map(([ink, shape, text]) => h('span', {}, h('i', { class: `${ink} ${shape}` }), text)),
+  );

@@ -48,7 +48,7 @@ export const shellWords = inBoth({
     saved: (name: string) => `Downloaded ${name}`,
   },
   ja: {
-    product: '時刻配信・監査局',
+    product: '時刻監査（TAA）',
     skip: '本文へ移動',
     pages: 'ページ',
     language: '言語',
@@ -86,8 +86,8 @@ export const shellWords = inBoth({
       },
     },
     asOf: (time) => `表示は ${time} 時点のものです。`,
-    done: (leaf) => `指示を実行しました（レコード ${leaf}）。`,
-    waits: (leaf, missing) => `指示を記録しました（レコード ${leaf}）。あと ${missing} 名の署名が必要です。`,
+    done: (leaf) => `指示を実行しました（記録番号 ${leaf}）。`,
+    waits: (leaf, missing) => `指示を記録しました（記録番号 ${leaf}）。あと ${missing} 名の署名が必要です。`,
     saved: (name) => `${name} をダウンロードしました`,
   },
 });

@@ -1,0 +1,86 @@
+/** What the log says of one clock over a period: sums from the node, and the comparisons themselves once they are few. */
+
+import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-history.js';
+import { firstAt } from '../../auditor/receipt-from-log.js';
+import type { Connection } from '../../operator/connection.js';
+import { LogReader } from '../../operator/log-reader.js';
+import type { Given } from '../route.js';
+import type { ClockEvent, ClockPast, ClockPoint } from '../view/clocks/api.js';
+import { MINUTE, type Window } from '../view/window.js';
+import { label, posixMs } from './instants.js';
+import { survey } from './survey.js';
+import { gridOf, NS_PER_MS, periodOf, placeOf, trendOf } from './trend.js';
+
+/** Comparisons with references that are still fetched one by one … */
+const MOST_SINGLE = 400;
+/** … among so many with all sources. */
+const MOST_FETCHED = 2_048;
+const MOST_EVENTS = 30;
+
+export async function pastOfClock(
+  asked: Given<Window & { node: string }>,
+  connection: Connection,
+): Promise<ClockPast> {
+  const node = asked.text('node');
+  const { period, now } = periodOf(asked, await survey(connection));
+  const grid = gridOf(period, 5 * MINUTE);
+  const reader = new LogReader(connection);
+  const size = await reader.size();
+  const start = await firstAt(reader, grid.from, size);
+  const end = period.to === now ? size : await firstAt(reader, grid.to, size);
+  const newest = async (type: string, limit: number): Promise<readonly ClockHistoryFact[]> => {
+    const found = await reader.find({ filter: { type, node }, start, end, limit, newest: true });
+    return found.flatMap(({ index, leaf }) => clockFactsOf(index, leaf));
+  };
+  const isShown = ({ at }: { readonly at: number }): boolean => period.from <= at && at <= period.to;
+
+  const steps = start < end ? await trendOf(connection, grid, { node, start, end }) : [];
+  const isFew = steps.reduce((sum, { count }) => sum + count, 0) <= MOST_SINGLE;
+  const single = isFew ? await newest('clockComparison', MOST_FETCHED) : null;
+  const isSingle = single !== null && single.length < MOST_FETCHED;
+  const points = isSingle
+    ? single.flatMap(pointOf).filter(isShown)
+    : steps.map((step) => ({
+        at: placeOf(step, grid, period),
+        label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
+        lowest: Number(step.lowestNs),
+        highest: Number(step.highestNs),
+        bound: Number(step.boundNs) || null,
+      }));
+
+  const types = ['clockTransition', 'clockAnomaly', 'nodeStarted'];
+  const facts = await Promise.all(types.map((type) => newest(type, MOST_EVENTS + 1)));
+  const events = facts.flat().flatMap(eventOf).filter(isShown);
+  return {
+    period,
+    now,
+    step: isSingle ? 0 : Number(grid.step / NS_PER_MS),
+    points: points.toSorted((a, b) => a.at - b.at),
+    events: events.sort((a, b) => b.at - a.at || b.leaf - a.leaf).slice(0, MOST_EVENTS),
+    hasMoreEvents: events.length > MOST_EVENTS || facts.some(({ length }) => length > MOST_EVENTS),
+  };
+}
+
+function pointOf(fact: ClockHistoryFact): readonly ClockPoint[] {
+  if (fact.kind !== 'comparison' || fact.role !== 'reference' || fact.time === null) return [];
+  const [offset, bound] = [
+    Number(fact.offsetNs),
+    fact.halfWidthNs === null ? null : Number(fact.halfWidthNs),
+  ];
+  return [{ at: posixMs(fact.time), label: label(fact.time), lowest: offset, highest: offset, bound }];
+}
+
+function eventOf(fact: ClockHistoryFact): readonly ClockEvent[] {
+  const time = fact.time ?? fact.committed;
+  if (time === null) return [];
+  const when = { leaf: fact.leaf, at: posixMs(time), label: label(time) };
+  const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(': ');
+  switch (fact.kind) {
+    case 'transition':
+      return [{ ...when, kind: 'transition', to: fact.to, says: fact.detail || fact.reason }];
+    case 'anomaly':
+      return [{ ...when, kind: 'anomaly', says: joined(fact.code, fact.source, fact.detail) }];
+    default:
+      return [{ ...when, kind: 'started' }];
+  }
+}

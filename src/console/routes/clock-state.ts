@@ -1,0 +1,22 @@
+/** A node's clock and its limits, for the pages. */
+
+import type { Connection } from '../../operator/connection.js';
+import { clockStates } from '../../wire/common-mapping.js';
+import type { ClockLimits, ClockNow } from '../view/clock-state.js';
+import { servesTime, type Clock } from './survey.js';
+
+export function clockNowOf(clock: Clock): ClockNow {
+  const { now } = clock;
+  const isServed = now !== null && servesTime(clock);
+  return {
+    state: clockStates.ours('state', clock.state),
+    bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,
+  };
+}
+
+/** Null for a subscriber, who is not told the policy. */
+export async function limitsOf(connection: Connection): Promise<ClockLimits | null> {
+  if (connection.isOfSubscriber) return null;
+  const { value } = await connection.call('GetPolicy', {});
+  return { alarm: Number(value.taaAlarmNs), stop: Number(value.taaStopNs) };
+}

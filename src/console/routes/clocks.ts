@@ -1,0 +1,45 @@
+/** The page Clocks. */
+
+import { answering, type ConsolePage } from '../route.js';
+import { clockPast, clocks, type NodeClock, type Source } from '../view/clocks/api.js';
+import { pastOfClock } from './clock-past.js';
+import { clockNowOf, limitsOf } from './clock-state.js';
+import { survey, type Clock } from './survey.js';
+
+export const clocksPage: ConsolePage = {
+  id: 'clocks',
+  title: { en: 'Clocks', ja: '時計' },
+  module: 'view/clocks/page.js',
+  routes: [
+    answering(clocks, async (_asked, { connection }) => {
+      const { seen, silent } = await survey(connection);
+      const nodes = [
+        ...seen.map(({ node, clock }) => ({ name: node, clock: clockOf(clock, connection.isOfSubscriber) })),
+        ...silent.map(({ node }) => ({ name: node, clock: null })),
+      ];
+      return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), limits: await limitsOf(connection) };
+    }),
+    answering(clockPast, (asked, { connection }) => pastOfClock(asked, connection)),
+  ],
+};
+
+const clockOf = (clock: Clock, isOfSubscriber: boolean): NodeClock => ({
+  ...clockNowOf(clock),
+  sourceName: clock.sourceName,
+  sources: clock.sources.map((source) => sourceOf(source, isOfSubscriber)),
+});
+
+function sourceOf(source: Clock['sources'][number], isOfSubscriber: boolean): Source {
+  const { name, role, address, authenticated, reach } = source;
+  const ageS = Number(source.lastAgeNs) / 1e9;
+  const used = reach.toString(2).replaceAll('0', '').length;
+  return {
+    name,
+    role,
+    last:
+      ageS < 0
+        ? null
+        : { offset: Number(source.lastOffsetNs), uncertainty: Number(source.lastUncertaintyNs), ageS },
+    way: isOfSubscriber ? null : { address, authenticated, delay: Number(source.lastDelayNs), used },
+  };
+}

@@ -1,0 +1,84 @@
+/** The audits of one device over a period: sums for the plot, and only the newest as rows. */
+
+import { instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
+import type { Connection } from '../../operator/connection.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { wordsIn } from '../../report/rendering/words.js';
+import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
+import type { PastAuditMessage } from '../../wire/past-audits.js';
+import type { Given } from '../route.js';
+import { translated } from '../view/language.js';
+import type { Audit, DevicePast } from '../view/tsas/api.js';
+import type { Window } from '../view/window.js';
+import { label } from './instants.js';
+import { survey } from './survey.js';
+import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
+
+const MOST_ROWS = 20;
+
+export async function pastOfDevice(
+  asked: Given<Window & { device: string; failed: boolean }>,
+  connection: Connection,
+): Promise<DevicePast> {
+  const [device, failed] = [asked.text('device'), asked.flag('failed')];
+  const { period, now } = periodOf(asked, await survey(connection));
+  const grid = gridOf(period, 1);
+  const steps: TrendStep__Output[] = [];
+  const rows: PastAuditMessage[] = [];
+  for (const slice of slicesOf(grid).toReversed()) {
+    const found = await trendOf(connection, slice, { device });
+    steps.unshift(...found);
+    const from = beginningOfNewest(found, failed, MOST_ROWS - rows.length);
+    if (from === null) continue;
+    const audits = await new LogReader(connection).audits({
+      device,
+      failed,
+      period: { from, to: slice.to - 1n },
+    });
+    rows.push(...audits.slice(-MOST_ROWS).reverse());
+  }
+  return {
+    period,
+    now,
+    step: steps.some(({ count }) => count > 1) ? Number(grid.step / NS_PER_MS) : 0,
+    points: steps.map((step) => ({
+      at: placeOf(step, grid, period),
+      label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
+      found: step.measured ? { low: Number(step.lowestNs), high: Number(step.highestNs) } : null,
+      count: step.count,
+      failed: step.faults,
+      undecided: step.undecided,
+    })),
+    audits: rows.slice(0, MOST_ROWS).map(auditOf),
+  };
+}
+
+/** From when on the steps hold so many audits, or all that they have; null if none is there or wanted. */
+function beginningOfNewest(
+  steps: readonly TrendStep__Output[],
+  failed: boolean,
+  wanted: number,
+): bigint | null {
+  let [from, found] = [null as bigint | null, 0];
+  for (const step of steps.toReversed()) {
+    if (found >= wanted) break;
+    const count = failed ? step.faults + step.undecided : step.count;
+    if (count > 0) from = BigInt(step.fromTaiNs);
+    found += count;
+  }
+  return from;
+}
+
+function auditOf(row: PastAuditMessage): Audit {
+  const { sequence, leaf, node, found } = row;
+  const code = reasonOf(row);
+  const reason = { en: translated(wordsIn('en').reasons, code), ja: translated(wordsIn('ja').reasons, code) };
+  return {
+    ...{ sequence, leaf, node },
+    label: label(instantOf(row)),
+    moment: label((row.end?.recorded ?? row.recorded) + NS_PER_MS),
+    result: resultOf(row),
+    reason: code === '' ? null : reason,
+    found: found && { low: Number(found.low), high: Number(found.high) },
+  };
+}

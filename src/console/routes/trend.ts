@@ -1,0 +1,64 @@
+/** From the window of a page to questions that a node answers quickly. */
+
+import type { Connection } from '../../operator/connection.js';
+import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
+import type { Given } from '../route.js';
+import type { Period } from '../view/plot.js';
+import { boundedSpan, DAY, MINUTE, type Window } from '../view/window.js';
+import { posixMs, taiOfMs } from './instants.js';
+import type { Survey } from './survey.js';
+
+export const NS_PER_MS = 1_000_000n;
+/** About as many as a plot has room for. */
+const MOST_POINTS = 400;
+/** Of one call: others wait for the same thread, and a subscriber may not ask for much more. */
+const SLICE = BigInt(31 * DAY) * NS_PER_MS;
+export const SLICE_DEADLINE_MS = 30_000;
+/** No cluster is older, and UTC has had whole leap seconds since long before. */
+const EARLIEST = Date.UTC(2001, 0, 1);
+
+export function periodOf(asked: Given<Window>, { now: tai, best }: Survey): { period: Period; now: number } {
+  const now = tai === 0n ? Date.now() : posixMs(tai);
+  const span = boundedSpan(asked.number('span') || (best.laboratory ? 5 * MINUTE : DAY));
+  const to = Math.max(EARLIEST, Math.min(now, asked.number('end') || now));
+  return { period: { from: to - span, to }, now };
+}
+
+/** Steps that cover a period. Unit: TAI ns. */
+export interface Grid {
+  readonly from: bigint;
+  readonly to: bigint;
+  readonly step: bigint;
+}
+
+/** They begin at multiples of their length, so that a plot does not flicker as it moves. @param grainMs of which a step is a multiple */
+export function gridOf(period: Period, grainMs: number): Grid {
+  const wanted = (period.to - period.from) / MOST_POINTS;
+  const stepMs = wanted > DAY / 4 ? DAY : Math.ceil(wanted / grainMs) * grainMs;
+  const step = BigInt(stepMs) * NS_PER_MS;
+  const [from, to] = [taiOfMs(period.from), taiOfMs(period.to)];
+  return { from: from - (from % step), to: to - (to % step) + step, step };
+}
+
+/** Oldest first. */
+export function slicesOf({ from, to, step }: Grid): readonly Grid[] {
+  const length = SLICE - (SLICE % step);
+  const slices: Grid[] = [];
+  for (let at = from; at < to; at += length)
+    slices.push({ from: at, to: at + length < to ? at + length : to, step });
+  return slices;
+}
+
+/** @param of a device, or a node and the leaves that matter */
+export async function trendOf(
+  connection: Connection,
+  { from, to, step }: Grid,
+  of: { readonly device: string } | { readonly node: string; readonly start: number; readonly end: number },
+): Promise<readonly TrendStep__Output[]> {
+  const span = { fromTaiNs: String(from), toTaiNs: String(to), stepNs: String(step) };
+  return (await connection.call('GetTrend', { ...of, ...span }, SLICE_DEADLINE_MS)).value.steps;
+}
+
+/** Where a step is drawn: in its middle, but inside the period. */
+export const placeOf = ({ fromTaiNs }: TrendStep__Output, { step }: Grid, { from, to }: Period): number =>
+  Math.min(to, Math.max(from, posixMs(BigInt(fromTaiNs) + step / 2n)));

@@ -1,0 +1,75 @@
+/** The page TSAs. */
+
+import type { Connection } from '../../operator/connection.js';
+import { nameOf } from '../../operator/device-name.js';
+import { answering, ordering, Refusal, serving, type ConsolePage, type Handler } from '../route.js';
+import * as api from '../view/tsas/api.js';
+import { pastOfDevice } from './device-past.js';
+import { clientOf, deviceOf } from './devices.js';
+import { bracketOf, evidenceOf } from './evidence.js';
+import { label } from './instants.js';
+import { GLANCE_MS, survey } from './survey.js';
+
+/** Unit: bytes. */
+const MOST_REASON = 256;
+
+const orderOn = (route: typeof api.stop, command: 'stopClient' | 'releaseClient'): Handler =>
+  ordering(route, async (asked, { connection }) => {
+    const reason = asked.text('reason').trim();
+    if (reason === '' || Buffer.byteLength(reason) > MOST_REASON)
+      throw new Refusal(
+        'MALFORMED_MESSAGE',
+        `a reason has 1 to ${MOST_REASON} bytes; a Japanese character takes 3`,
+      );
+    const client = await clientOf(connection, asked.text('device'));
+    return {
+      order: { command, device: client.device, reason },
+      notes: [['this device is', `${nameOf(client)}, of subscriber ${client.subscriber}`]],
+    };
+  });
+
+export const tsasPage: ConsolePage = {
+  id: 'tsas',
+  title: { en: 'TSAs', ja: 'TSA' },
+  module: 'view/tsas/page.js',
+  routes: [
+    answering(api.devices, async (_asked, { connection }) => {
+      const { now } = await survey(connection);
+      const { value } = await connection.call('ListClients', {});
+      return value.clients.map((client) => deviceOf(client, now));
+    }),
+    answering(api.device, (asked, { connection }) => detailsOf(connection, asked.text('device'))),
+    answering(api.devicePast, (asked, { connection }) => pastOfDevice(asked, connection)),
+    answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection)),
+    serving(api.evidenceFile, async (asked, { connection }) => {
+      const { name, moment, bytes } = await bracketOf(asked, connection);
+      return { name: `${name}-${label(moment.earliest).slice(0, 19).replaceAll(':', '')}Z.bracket`, bytes };
+    }),
+    orderOn(api.stop, 'stopClient'),
+    orderOn(api.release, 'releaseClient'),
+  ],
+};
+
+async function detailsOf(connection: Connection, device: string): Promise<api.DeviceDetails> {
+  // Each node knows only its own sessions.
+  const [{ now }, sessions] = await Promise.all([
+    survey(connection),
+    connection.callAll('ListClients', { device }, GLANCE_MS),
+  ]);
+  const client = await clientOf(connection, device);
+  const { policy, stopReason, stopOrder, stopAcknowledged } = client;
+  return {
+    ...deviceOf(client, now),
+    connectedTo: sessions
+      .filter((each) => 'value' in each && each.value.clients[0]?.connected)
+      .map(({ node }) => node),
+    audits: Number(client.lastSequence),
+    limit: Number(policy?.limitNs),
+    interval: Number(policy?.intervalNs),
+    lease: Number(policy?.leaseNs),
+    stop: client.stopped
+      ? { reason: stopReason, leaf: Number(stopOrder), acknowledged: stopAcknowledged }
+      : null,
+    now: label(now),
+  };
+}

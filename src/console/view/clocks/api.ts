@@ -1,0 +1,59 @@
+import { route, type Nothing } from '../api.js';
+import type { ClockLimits, ClockNow } from '../clock-state.js';
+import type { PastAnswer } from '../past.js';
+import type { Window } from '../window.js';
+
+/** Lengths are in ns. */
+export interface Source {
+  readonly name: string;
+  readonly role: string;
+  /** Null before the first sample. */
+  readonly last: { readonly offset: number; readonly uncertainty: number; readonly ageS: number } | null;
+  /** Null for a subscriber. */
+  readonly way: {
+    readonly address: string;
+    readonly authenticated: boolean;
+    readonly delay: number;
+    /** How many of the last eight queries gave a sample. */
+    readonly used: number;
+  } | null;
+}
+
+export interface NodeClock extends ClockNow {
+  readonly sourceName: string;
+  readonly sources: readonly Source[];
+}
+
+export interface Clocks {
+  /** `clock` is null if the node does not answer. */
+  readonly nodes: readonly { readonly name: string; readonly clock: NodeClock | null }[];
+  readonly limits: ClockLimits | null;
+}
+
+export const clocks = route<Nothing, Clocks>('clocks');
+
+/** One comparison with a reference, or all within a step. */
+export interface ClockPoint {
+  /** Unit: POSIX ms. */
+  readonly at: number;
+  readonly label: string;
+  readonly lowest: number;
+  readonly highest: number;
+  readonly bound: number | null;
+}
+
+export type ClockEvent = { readonly leaf: number; readonly at: number; readonly label: string } & (
+  | { readonly kind: 'transition'; readonly to: string; readonly says: string }
+  | { readonly kind: 'anomaly'; readonly says: string }
+  | { readonly kind: 'started' }
+);
+
+export interface ClockPast extends PastAnswer {
+  readonly points: readonly ClockPoint[];
+  /** Newest first. */
+  readonly events: readonly ClockEvent[];
+  /** The period has older ones, too. */
+  readonly hasMoreEvents: boolean;
+}
+
+export const clockPast = route<Window & { node: string }, ClockPast>('clocks/past');

@@ -1,0 +1,193 @@
+/** The part of a page that shows the past. It loads beside the rest, so that a year does not hold up what is happening now. */
+
+import { failureOf, type Failure } from './api.js';
+import { labelOfMs, span, timeText } from './format.js';
+import { h, type Child, type Params, type Tag } from './html.js';
+import { inBoth } from './language.js';
+import { choices, empty, note } from './parts.js';
+import { legend, type Key, type Period, type Plot } from './plot.js';
+import { shellWords } from './shell-words.js';
+import { failureBanner } from './shell.js';
+import type { Visit } from './visit.js';
+import { DAY, HOUR, MINUTE, moved, windowIn, windowOf, YEAR, zoomed, type Window } from './window.js';
+
+export interface PastAnswer {
+  readonly period: Period;
+  /** By the cluster. Unit: POSIX ms. */
+  readonly now: number;
+  /** The time that one point stands for; 0: each is one measurement. Unit: ms. */
+  readonly step: number;
+}
+
+const presets = [5 * MINUTE, HOUR, DAY, 30 * DAY, YEAR];
+
+const words = inBoth({
+  en: {
+    period: 'Period up to now',
+    presets: ['5 min', 'Hour', 'Day', 'Month', 'Year'],
+    move: 'Move and zoom',
+    earlier: 'Earlier',
+    later: 'Later',
+    closer: 'Zoom in',
+    wider: 'Zoom out',
+    nothing: 'Nothing was measured in this period.',
+    drag: 'Drag across the plot to zoom in.',
+    step: (length: string) => `Each point has the extremes of ${length}.`,
+  },
+  ja: {
+    period: '現在までの期間',
+    presets: ['5分', '1時間', '1日', '1か月', '1年'],
+    move: '移動と拡大・縮小',
+    earlier: '前へ',
+    later: '後へ',
+    closer: '拡大',
+    wider: '縮小',
+    nothing: 'この期間の測定はありません。',
+    drag: 'グラフ上をドラッグすると拡大できます。',
+    step: (length) => `各点は${length}ごとの最小値と最大値です。`,
+  },
+});
+
+/** Loading again is worth it once the plot has moved by this part of its width. */
+const NOTICEABLE = 1 / 200;
+
+export class Past<Answer extends PastAnswer> {
+  readonly #visit: Visit;
+  readonly #params: () => Params;
+  readonly #load: (window: Window) => Promise<Answer>;
+  readonly #redraw: () => void;
+  #window: Window;
+  #answer: Answer | null = null;
+  #failure: Failure | null = null;
+  #round = 0;
+  #isLoading = false;
+  /** What is shown is of another window. */
+  #isOutdated = false;
+  #loadedAt = 0;
+
+  /** @param params of the page, beside those of the window */
+  constructor(
+    visit: Visit,
+    params: () => Params,
+    load: (window: Window) => Promise<Answer>,
+    redraw: () => void,
+  ) {
+    this.#visit = visit;
+    this.#params = params;
+    this.#load = load;
+    this.#redraw = redraw;
+    this.#window = windowIn(visit.params);
+  }
+
+  get answer(): Answer | null {
+    return this.#answer;
+  }
+
+  /** To be called whenever the rest of the page loads. */
+  follow(): void {
+    if (this.#isLoading) return;
+    const period = this.#failure === null ? this.#answer?.period : undefined;
+    const hasMoved = ({ from, to }: Period): boolean =>
+      this.#window.end === 0 && performance.now() - this.#loadedAt > (to - from) * NOTICEABLE;
+    if (period === undefined || hasMoved(period)) this.#reload();
+  }
+
+  /** Also for the same window, if the question has changed otherwise. */
+  show(window: Window = this.#window): void {
+    this.#window = window;
+    this.#isOutdated = true;
+    this.#visit.remember({ ...this.#params(), ...window });
+    this.#reload();
+    this.#redraw();
+  }
+
+  #reload(): void {
+    const round = (this.#round += 1);
+    const settle = (answer: Answer | null, failure: Failure | null): void => {
+      if (round !== this.#round) return;
+      [this.#answer, this.#failure] = [answer, failure];
+      this.#isLoading = this.#isOutdated = false;
+      this.#loadedAt = performance.now();
+      this.#redraw();
+    };
+    this.#isLoading = true;
+    this.#load(this.#window).then(
+      (answer) => settle(answer, null),
+      (error: unknown) => settle(this.#isOutdated ? null : this.#answer, failureOf(error)),
+    );
+  }
+
+  /** Controls, plot and legend. @param label says in words what the plot shows */
+  view(
+    label: string,
+    keys: readonly Key[],
+    plotOf: (answer: Answer) => Omit<Plot, 'period' | 'onZoom'>,
+  ): Child {
+    const { language } = this.#visit;
+    const [say, answer] = [words[language], this.#answer];
+    const loading = shellWords[language].loading;
+    const trouble = this.#failure && failureBanner(this.#failure, language);
+    if (answer === null) return [this.#controls(), trouble ?? h('p', { class: 'loading plot' }, loading)];
+    const { period, now, step } = answer;
+    const plot = { ...plotOf(answer), period, onZoom: (chosen: Period) => this.show(windowOf(chosen, now)) };
+    const range = [period.from, period.to].map((ms) => timeText(labelOfMs(ms))).join(' – ');
+    return [
+      this.#controls(),
+      trouble,
+      plot.times.length === 0
+        ? h('div', { class: 'plot' }, empty(say.nothing))
+        : h('div', { class: 'plot', role: 'img', 'aria-label': `${label}, ${range}`, plot }),
+      legend(keys),
+      note(
+        this.#isOutdated
+          ? loading
+          : [range, ' · ', step > 0 && [say.step(span(step / 1_000, language)), ' '], say.drag],
+      ),
+    ];
+  }
+
+  #controls(): Tag {
+    const say = words[this.#visit.language];
+    const answer = this.#answer;
+    const length = this.#window.span || (answer === null ? 0 : answer.period.to - answer.period.from);
+    const control = (label: string, sign: string, to: (period: Period, now: number) => Window): Tag => {
+      const onClick = (): void => {
+        if (answer === null) return;
+        // From the window that was asked for, so that quick presses add up.
+        const end = this.#window.end || answer.now;
+        this.show(to({ from: end - length, to: end }, answer.now));
+      };
+      return h('button', { type: 'button', 'aria-label': label, title: label, onClick }, sign);
+    };
+    return h(
+      'div',
+      { class: 'toolbar', key: 'controls' },
+      choices(
+        say.period,
+        presets.map((ms, i) => [ms, say.presets[i] ?? ''] as const),
+        this.#window.end === 0 ? length : null,
+        (ms) => this.show({ span: ms, end: 0 }),
+      ),
+      h(
+        'div',
+        { class: 'choices', role: 'group', 'aria-label': say.move },
+        control(say.earlier, '←', (period, now) => moved(period, -0.5, now)),
+        control(say.wider, '−', (period, now) => zoomed(period, 4, now)),
+        control(say.closer, '+', (period, now) => zoomed(period, 1 / 4, now)),
+        control(say.later, '→', (period, now) => moved(period, 0.5, now)),
+      ),
+    );
+  }
+}
+
+/** The same points, with a null wherever measurements are missing: a line across would say what nobody knows. */
+export function withGaps<Point extends { readonly at: number }>(
+  points: readonly Point[],
+): readonly { readonly at: number; readonly point: Point | null }[] {
+  const distances = points.slice(1).map(({ at }, i) => at - (points[i]?.at ?? at));
+  const usual = distances.toSorted((a, b) => a - b)[Math.floor(distances.length * 0.7)] ?? 0;
+  return points.flatMap((point, i) => [
+    ...((distances[i - 1] ?? 0) > 3 * usual ? [{ at: point.at - 1, point: null }] : []),
+    { at: point.at, point },
+  ]);
+}

@@ -1,0 +1,79 @@
+import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
+import type { Device } from '../devices.js';
+import type { InBoth } from '../language.js';
+import type { PastAnswer } from '../past.js';
+import type { Window } from '../window.js';
+
+export const devices = route<Nothing, readonly Device[]>('tsas');
+
+/** Lengths are in ns. */
+export interface DeviceDetails extends Device {
+  readonly connectedTo: readonly string[];
+  readonly audits: number;
+  readonly limit: number;
+  readonly interval: number;
+  readonly lease: number;
+  readonly stop: { readonly reason: string; readonly leaf: number; readonly acknowledged: boolean } | null;
+  /** By the cluster. */
+  readonly now: string;
+}
+
+export const device = route<{ device: string }, DeviceDetails>('tsas/device');
+
+/** All audits within a step. */
+export interface AuditPoint {
+  /** Unit: POSIX ms. */
+  readonly at: number;
+  readonly label: string;
+  readonly found: Device['found'];
+  readonly count: number;
+  readonly failed: number;
+  readonly undecided: number;
+}
+
+export interface Audit {
+  readonly sequence: number;
+  readonly leaf: number;
+  readonly label: string;
+  /** When its result took effect. */
+  readonly moment: string;
+  readonly node: string;
+  readonly result: 'passed' | 'failed' | 'inconclusive' | 'voided' | 'waiting';
+  readonly reason: InBoth<string> | null;
+  readonly found: Device['found'];
+}
+
+export interface DevicePast extends PastAnswer {
+  readonly points: readonly AuditPoint[];
+  /** The newest of the period, newest first. */
+  readonly audits: readonly Audit[];
+}
+
+export const devicePast = route<Window & { device: string; failed: boolean }, DevicePast>('tsas/past');
+
+/** `at` as a person writes a time. */
+export type Moment = { readonly device: string; readonly at: string };
+
+/** The codes are those of taactl cert verify. */
+export interface Evidence {
+  readonly name: string;
+  readonly moment: string;
+  readonly laboratory: boolean;
+  readonly clock: { readonly yes: boolean; readonly code: string };
+  readonly issuing: { readonly yes: boolean; readonly code: string };
+  readonly before: EvidentAudit | null;
+  readonly after: EvidentAudit | null;
+}
+
+export interface EvidentAudit {
+  readonly sequence: number;
+  readonly label: string;
+  readonly node: string;
+  readonly found: Device['found'];
+}
+
+export const evidence = route<Moment, Evidence>('tsas/evidence');
+export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
+
+export const stop = orderRoute<{ device: string; reason: string }>('tsas/stop');
+export const release = orderRoute<{ device: string; reason: string }>('tsas/release');

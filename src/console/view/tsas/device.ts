@@ -1,0 +1,220 @@
+/** One TSA: how it stands, its history, and the orders about it. */
+
+import { deviceBadge, foundText } from '../devices.js';
+import { count, length, signed, span, time, timeText } from '../format.js';
+import { address, h, theirs, type Child, type Tag } from '../html.js';
+import type { Language } from '../language.js';
+import {
+  badge,
+  banner,
+  button,
+  card,
+  choices,
+  code,
+  columns,
+  empty,
+  facts,
+  field,
+  figures,
+  heading,
+  link,
+  table,
+  toolbar,
+  type Column,
+} from '../parts.js';
+import { Past, withGaps } from '../past.js';
+import type { Plot } from '../plot.js';
+import type { Visit } from '../visit.js';
+import * as api from './api.js';
+import { words } from './words.js';
+
+export function openDevice(visit: Visit, device: string): void {
+  const say = words[visit.language];
+  let failed = visit.params['failed'] === 'true';
+  const past = new Past(
+    visit,
+    () => ({ device, failed: String(failed) }),
+    (window) => visit.ask(api.devicePast, { ...window, device, failed }),
+    () => live.redraw(),
+  );
+  const which = (): Tag =>
+    choices(
+      say.result,
+      [
+        [false, say.all],
+        [true, say.withoutCertificate],
+      ],
+      failed,
+      (chosen) => {
+        failed = chosen;
+        past.show();
+      },
+    );
+  const live = visit.live(
+    async () => {
+      const details = await visit.ask(api.device, { device });
+      past.follow();
+      return details;
+    },
+    (details) => [
+      h('p', { class: 'back' }, link(say.back, 'tsas')),
+      heading(
+        theirs(details.name),
+        null,
+        orderButton(visit, details, () => live.refresh()),
+      ),
+      standing(details, visit.language),
+      historyCard(past, details.limit, visit.language),
+      columns(aboutCard(details, visit.language), momentCard(visit, details)),
+      past.answer !== null &&
+        card(say.newest, toolbar(which()), auditTable(past.answer.audits, device, visit.language)),
+    ],
+    2_000,
+  );
+}
+
+function orderButton(visit: Visit, { id, name, stop }: api.DeviceDetails, onDone: () => void): Child {
+  const say = words[visit.language];
+  const [command, route, { action, title, explanation }] =
+    stop === null
+      ? (['stopClient', api.stop, say.stop] as const)
+      : (['releaseClient', api.release, say.release] as const);
+  const send = (reason: string) => visit.ask(route, { device: id, reason });
+  const order = (): void =>
+    visit.attempt(
+      visit.order({ title: title(theirs(name)), explanation, action, reason: say.reason, send }).then(onDone),
+    );
+  return (
+    visit.session.mayOrder.includes(command) && button(action, order, stop === null ? 'danger' : 'primary')
+  );
+}
+
+function standing(
+  { state, stop, certificate, leaseLeftS, found }: api.DeviceDetails,
+  language: Language,
+): Child {
+  const say = words[language];
+  return [
+    stop !== null &&
+      banner(
+        'warn',
+        say.stoppedFor(theirs(stop.reason)),
+        h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
+      ),
+    figures([
+      { name: say.state, value: deviceBadge(state, language) },
+      { name: say.found, value: foundText(found) },
+      {
+        name: say.certificate,
+        value: certificate === null ? '–' : say.ago(span(certificate.ageS, language)),
+      },
+      { name: say.leaseLeft, value: leaseLeftS === null ? '–' : span(leaseLeftS, language) },
+    ]),
+  ];
+}
+
+function historyCard(past: Past<api.DevicePast>, limit: number, language: Language): Tag {
+  const say = words[language];
+  const total = (what: 'count' | 'failed' | 'undecided'): string =>
+    count(past.answer?.points.reduce((sum, point) => sum + point[what], 0) ?? 0);
+  const totals = say.totals(total('count'), total('failed'), total('undecided'));
+  const keys = [
+    ['accent', 'band', say.found],
+    ['bad', 'dot', say.results.failed],
+    ['warn', 'dot', say.undecided],
+    ['bad', 'rule', `${say.limit} ±${length(limit)}`],
+  ] as const;
+  return card(
+    [say.history, past.answer !== null && h('span', { class: 'aside' }, totals)],
+    past.view(say.found, keys, (answer) => auditPlot(answer.points, limit)),
+  );
+}
+
+export function auditPlot(points: readonly api.AuditPoint[], limit: number): Omit<Plot, 'period' | 'onZoom'> {
+  const all = withGaps(points);
+  const values = (of: (point: api.AuditPoint) => number | null) => all.map(({ point }) => point && of(point));
+  const [low, high] = [values(({ found }) => found?.low ?? null), values(({ found }) => found?.high ?? null)];
+  const farthest = ({ found }: api.AuditPoint): number =>
+    found === null ? 0 : -found.low > found.high ? found.low : found.high;
+  return {
+    times: all.map(({ at }) => at),
+    bands: [{ ink: 'accent', low, high }],
+    lines: [
+      { ink: 'accent', values: low },
+      { ink: 'accent', values: high },
+      { ink: 'warn', dots: true, values: values((point) => (point.undecided > 0 ? farthest(point) : null)) },
+      { ink: 'bad', dots: true, values: values((point) => (point.failed > 0 ? farthest(point) : null)) },
+    ],
+    limits: [{ ink: 'bad', ns: limit }],
+    marks: [],
+    describe: (index) => {
+      const point = all[index]?.point;
+      return point?.found == null
+        ? ''
+        : `${timeText(point.label)}   ${signed(point.found.low)} … ${signed(point.found.high)}`;
+    },
+  };
+}
+
+function aboutCard(details: api.DeviceDetails, language: Language): Tag {
+  const say = words[language];
+  return card(
+    say.about,
+    facts([
+      [say.id, code(details.id)],
+      [say.subscriber, theirs(details.subscriber)],
+      [say.connectedTo, theirs(details.connectedTo.join(', ') || '–')],
+      [say.interval, span(details.interval / 1e9, language)],
+      [say.lease, span(details.lease / 1e9, language)],
+      [say.audits, count(details.audits)],
+    ]),
+    h('p', {}, link(say.log, 'log', { device: details.id })),
+  );
+}
+
+function momentCard(visit: Visit, { id, now }: api.DeviceDetails): Tag {
+  const say = words[visit.language];
+  return card(
+    say.ofMoment,
+    h('p', { class: 'muted' }, say.momentHow),
+    h(
+      'form',
+      { class: 'toolbar', onSubmit: ({ at = '' }) => visit.go('tsas', { device: id, at }) },
+      field(say.moment, { name: 'at', required: true, placeholder: `${now.slice(0, 10)} 09:30:00` }),
+      h('button', { type: 'submit', class: 'primary' }, say.look),
+    ),
+  );
+}
+
+const resultTones = {
+  passed: 'good',
+  failed: 'bad',
+  inconclusive: 'warn',
+  voided: 'warn',
+  waiting: 'quiet',
+} as const;
+
+function auditTable(audits: readonly api.Audit[], device: string, language: Language): Tag {
+  const say = words[language];
+  const result = ({ result: kind, reason }: api.Audit): Child => [
+    badge(resultTones[kind], say.results[kind]),
+    reason !== null && h('span', { class: 'aside' }, reason[language]),
+  ];
+  const evidence = ({ sequence, moment }: api.Audit): Tag =>
+    h(
+      'a',
+      { href: address('tsas', { device, at: moment }), 'aria-label': say.evidenceOf(sequence) },
+      say.evidence,
+    );
+  const shown: readonly Column<api.Audit>[] = [
+    { title: say.audit, cell: ({ sequence, leaf }) => link(sequence, 'log', { leaf }) },
+    { title: say.time, cell: ({ label }) => time(label) },
+    { title: say.result, cell: result },
+    { title: say.node, cell: ({ node }) => theirs(node) },
+    { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    { title: say.evidence, number: true, cell: evidence },
+  ];
+  return audits.length === 0
+    ? empty(say.noAudits)
+    : table(say.newest, shown, audits, ({ sequence }) => sequence);
+}

@@ -1,0 +1,126 @@
+/** All TSAs, those in trouble first. */
+
+import { deviceBadge, deviceStates, deviceWords, foundText, type Device } from '../devices.js';
+import { count, span } from '../format.js';
+import { h, theirs, type Child, type Tag } from '../html.js';
+import type { Language } from '../language.js';
+import { choices, empty, field, heading, link, table, toolbar, type Column } from '../parts.js';
+import type { Visit } from '../visit.js';
+import { devices } from './api.js';
+import { words } from './words.js';
+
+/** Rows at a time: what is drawn does not grow with the number of devices. */
+const PAGE = 50;
+
+export interface Filter {
+  readonly text: string;
+  /** Empty: any. */
+  readonly state: string;
+  readonly page: number;
+}
+
+export function openList(visit: Visit): void {
+  let filter: Filter = { text: visit.params['text'] ?? '', state: visit.params['state'] ?? '', page: 0 };
+  const change = (changed: Partial<Filter>): void => {
+    filter = { ...filter, page: 0, ...changed };
+    visit.remember({ text: filter.text, state: filter.state });
+    live.redraw();
+  };
+  const live = visit.live(
+    () => visit.ask(devices, {}),
+    (all) => listView(all, filter, change, visit.language),
+    2_000,
+  );
+}
+
+const byName = new Intl.Collator('en', { numeric: true });
+
+/** Input methods type capitals and full-width letters. */
+const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+
+function matching(all: readonly Device[], { text, state }: Filter): readonly Device[] {
+  const wanted = plain(text);
+  return all
+    .filter((device) => state === '' || device.state === state)
+    .filter(({ id, name, subscriber }) => [id, name, subscriber].some((each) => plain(each).includes(wanted)))
+    .sort(
+      (a, b) =>
+        deviceStates.indexOf(a.state) - deviceStates.indexOf(b.state) || byName.compare(a.name, b.name),
+    );
+}
+
+export function listView(
+  all: readonly Device[],
+  filter: Filter,
+  change: (changed: Partial<Filter>) => void,
+  language: Language,
+): Child {
+  const say = words[language];
+  const found = matching(all, filter);
+  const pages = Math.ceil(found.length / PAGE);
+  const page = Math.max(0, Math.min(filter.page, pages - 1));
+  const rows = found.slice(page * PAGE, (page + 1) * PAGE);
+  const states = deviceStates.flatMap((state) => {
+    const { length } = all.filter((device) => device.state === state);
+    return length > 0 || state === filter.state
+      ? [[state, `${deviceWords[language][state]} ${count(length)}`] as const]
+      : [];
+  });
+  const turn = (text: string, to: number): Tag =>
+    h(
+      'button',
+      { type: 'button', disabled: to < 0 || to >= pages, onClick: () => change({ page: to }) },
+      text,
+    );
+  return [
+    heading(say.title, say.lead),
+    toolbar(
+      field(say.search, { type: 'search', value: filter.text, onInput: (text) => change({ text }) }),
+      choices<string>(
+        say.state,
+        [['', `${say.all} ${count(all.length)}`], ...states],
+        filter.state,
+        (state) => change({ state }),
+      ),
+    ),
+    h(
+      'div',
+      { class: 'card' },
+      rows.length === 0
+        ? empty(all.length === 0 ? say.none : say.noMatch)
+        : table(say.title, columnsIn(language), rows, ({ id }) => id),
+      pages > 1 &&
+        h(
+          'div',
+          { class: 'pager' },
+          h(
+            'span',
+            { role: 'status' },
+            say.shown(page * PAGE + 1, page * PAGE + rows.length, count(found.length)),
+          ),
+          turn(say.previous, page - 1),
+          turn(say.next, page + 1),
+        ),
+    ),
+  ];
+}
+
+function columnsIn(language: Language): readonly Column<Device>[] {
+  const say = words[language];
+  return [
+    { title: say.name, cell: ({ id, name }) => link(h('strong', {}, theirs(name)), 'tsas', { device: id }) },
+    { title: say.subscriber, cell: ({ subscriber }) => theirs(subscriber) },
+    { title: say.state, cell: ({ state }) => deviceBadge(state, language) },
+    { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    {
+      title: say.certificate,
+      number: true,
+      cell: ({ certificate }) => (certificate ? say.ago(span(certificate.ageS, language)) : '–'),
+    },
+    {
+      title: say.leaseLeft,
+      number: true,
+      cell: ({ leaseLeftS }) => (leaseLeftS === null ? '–' : span(leaseLeftS, language)),
+    },
+  ];
+}

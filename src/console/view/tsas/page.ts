@@ -1,0 +1,13 @@
+/** TSAs: all of them, one of them, or the evidence of one moment. */
+
+import type { Visit } from '../visit.js';
+import { openDevice } from './device.js';
+import { openEvidence } from './evidence.js';
+import { openList } from './list.js';
+
+export function open(visit: Visit): void {
+  const { device, at } = visit.params;
+  if (device === undefined) openList(visit);
+  else if (at === undefined) openDevice(visit, device);
+  else openEvidence(visit, { device, at });
+}
