@@ -1,10 +1,13 @@
 import test from 'ava';
-import { resultOf, rowsFrom, type AuditRow } from '../../src/history/audit-row.js';
+import { instantOf, resultOf, rowsFrom, type AuditRow } from '../../src/history/audit-row.js';
 import { auditsIn, type AuditQuestion } from '../../src/history/past-audits.js';
 import { outlineOf, StoredStretch } from '../../src/history/stored-stretch.js';
 import { GrowingStretch, type Stretch } from '../../src/history/stretch.js';
+import { trendIn } from '../../src/history/trend.js';
+import { durNs } from '../../src/time/types.js';
 import { recordOf } from '../../src/verify/audit-records.js';
 import { MS, S } from '../authority/cluster.js';
+import { comparison } from '../authority/confirmation-story.js';
 import { AuditedDevice } from '../verify/audited-device.js';
 
 const ALL: Omit<AuditQuestion, 'device'> = {
@@ -105,4 +108,46 @@ test('an audit that waits for its certificate has not failed', (t) => {
     auditsIn(stretchesOf(open, 2), { ...ALL, device: story.device, failed }).audits.map(resultOf);
   t.deepEqual(ask(false), ['waiting']);
   t.deepEqual(ask(true), []);
+});
+
+test('the trend of a device counts each audit once in its step, however the log is cut', (t) => {
+  const step = 100n * S;
+  const question = { of: { device: story.device }, period: ALL.period, step, start: 0, end: Infinity };
+  const inStep = (from: bigint) => rows.filter((row) => instantOf(row) / step === from / step);
+  const counted = (from: bigint, ...results: readonly string[]) =>
+    inStep(from).filter((row) => results.includes(resultOf(row))).length;
+  const expected = [...new Set(rows.map((row) => (instantOf(row) / step) * step))].map((from) => ({
+    from,
+    count: inStep(from).length,
+    faults: counted(from, 'failed'),
+    undecided: counted(from, 'voided', 'inconclusive'),
+  }));
+  for (const length of [1, 7, 1000])
+    t.deepEqual(
+      trendIn(stretchesOf(story.leaves, length), question).map(
+        ({ range: _range, bound: _bound, ...counts }) => counts,
+      ),
+      expected,
+    );
+});
+
+test('the trend of a clock has the same extremes by minutes and by days, from stored stretches', (t) => {
+  const clock = new AuditedDevice();
+  for (const offset of [5n, -7n, 3n, 9n]) {
+    clock.cluster.propose('n1', { ...comparison, offset: durNs(offset) });
+    clock.cluster.propose('n2', { ...comparison, offset: durNs(100n * offset) });
+    clock.wait(300n * S);
+  }
+  const stretches = stretchesOf(clock.cluster.leaves, 3);
+  const ranges = (step: bigint) =>
+    trendIn(stretches, { of: { node: 'n1' }, period: ALL.period, step, start: 0, end: Infinity }).map(
+      ({ range }) => [range?.lowest, range?.highest],
+    );
+  t.deepEqual(ranges(300n * S), [
+    [5n, 5n],
+    [-7n, -7n],
+    [3n, 3n],
+    [9n, 9n],
+  ]);
+  t.deepEqual(ranges(1000n * 86_400n * S), [[-7n, 9n]]);
 });

@@ -102,6 +102,14 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
       own: [[{ device, ...period, failed: true }, 'n1']],
       others: ['d-0', rivalDevice, ''].map((id) => ({ device: id, ...period })),
     },
+    GetTrend: {
+      own: [[{ device, ...period, stepNs: String(DAY) }, '']],
+      others: [{ device: 'd-0' }, { device: rivalDevice }, { node: 'n1' }].map((of) => ({
+        ...of,
+        ...period,
+        stepNs: String(DAY),
+      })),
+    },
     FindEntries: {
       own: [[{ device, count: 256 }, 'drifts']],
       others: [
@@ -142,7 +150,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
     'ListInterruptions GetClock GetGenesis ListEntries ListDocuments GetDocument PutDocument TransferLeadership',
   ),
   'taa.v1.LogService': refused(
-    'GetCheckpoint GetEntries ListAudits FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
+    'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
   ),
   'taa.v1.TimeService': refused('GetTime Session'),
   'taa.v1.LabService': refused('Append'),

@@ -1,0 +1,102 @@
+import test from 'ava';
+import { posixMs } from '../../src/console/routes/instants.js';
+import { clockPast, clocks } from '../../src/console/view/clocks/api.js';
+import { overview } from '../../src/console/view/overview/api.js';
+import * as tsas from '../../src/console/view/tsas/api.js';
+import { DAY, HOUR, SECOND, YEAR } from '../../src/console/view/window.js';
+import { durNs } from '../../src/time/types.js';
+import { MS, S } from '../authority/cluster.js';
+import { comparison } from '../authority/confirmation-story.js';
+import { TwoSubscribers } from '../rpc/two-subscribers.js';
+import { consoleOf, nodeOf, refusalOf } from './world.js';
+
+const world = new TwoSubscribers();
+const { device, rivalDevice } = world;
+const compare = (offset: bigint): void =>
+  void world.cluster.propose('n1', { ...comparison, offset: durNs(offset) });
+
+// A failure, and 100 days later a comparison every ten seconds, of which one is far off; then three passes.
+world.audit();
+world.wait(60n * S);
+world.audit(700n * MS);
+world.wait(100n * 86_400n * S);
+const excursion = posixMs(world.cluster.now + 2_000n * S);
+for (let i = 0; i < 450; i++) {
+  compare(i === 200 ? 9n * MS : 1_000n);
+  world.wait(10n * S);
+}
+for (let i = 0; i < 3; i++) {
+  world.audit();
+  world.wait(60n * S);
+}
+
+test.serial('an auditor sees every device, and a subscriber only its own', async (t) => {
+  const node = await nodeOf(t, world);
+  const auditor = await consoleOf(t, world, node, 'auditor');
+  const own = await consoleOf(t, world, node, 'subscriber');
+  t.like(await auditor.ask(tsas.devices, {}), [
+    { name: 'tsa1', state: 'certified', certificate: { sequence: 5 } },
+    { name: 'rival-tsa', state: 'new', certificate: null },
+  ]);
+  const [only, ...others] = await own.ask(tsas.devices, {});
+  t.deepEqual([only?.id, Math.round(only?.leaseLeftS ?? 0), others], [device, 120, []]);
+  t.like(await own.ask(overview, {}), { verdict: 'ownWell', links: null, devices: { all: 1, issuing: 1 } });
+  t.like(await own.ask(clocks, {}), { limits: null, nodes: [{ clock: { sources: [{ way: null }] } }] });
+  const window = { span: DAY, end: 0 };
+  for (const asked of [
+    () => own.ask(tsas.device, { device: rivalDevice }),
+    () => own.ask(tsas.devicePast, { ...window, device: rivalDevice, failed: false }),
+    () => own.ask(tsas.evidenceFile, { device: rivalDevice, at: '2026-11-24T12:00:00Z' }),
+  ])
+    t.is(await refusalOf(asked()), 'failed NOT_FOUND');
+  t.is(await refusalOf(own.ask(clockPast, { ...window, node: 'n1' })), 'denied ROLE_NOT_ALLOWED');
+});
+
+for (const role of ['admin', 'subscriber'] as const)
+  test.serial(
+    `${role}: a year of a device has its failure, and each audit leads to its evidence`,
+    async (t) => {
+      const { ask } = await consoleOf(t, world, await nodeOf(t, world), role);
+      const year = { device, span: YEAR, end: 0 };
+      const { points, audits } = await ask(tsas.devicePast, { ...year, failed: false });
+      t.deepEqual(
+        audits.map(({ sequence }) => sequence),
+        [5, 4, 3, 2, 1],
+      );
+      t.deepEqual(
+        points.filter(({ failed }) => failed > 0).map(({ found }) => (found?.high ?? 0) >= 7e8),
+        [true],
+      );
+      const failures = (await ask(tsas.devicePast, { ...year, failed: true })).audits;
+      t.deepEqual(
+        failures.map(({ result }) => result),
+        ['failed'],
+      );
+      t.like(await ask(tsas.evidence, { device, at: audits[1]?.moment ?? '' }), {
+        clock: { yes: true, code: 'bracket' },
+        issuing: { yes: true },
+        before: { sequence: 4 },
+        after: { sequence: 5 },
+      });
+      t.like(await ask(tsas.evidence, { device, at: failures[0]?.moment ?? '' }), {
+        clock: { yes: false },
+        issuing: { yes: false, code: 'AUDIT_FAILED' },
+      });
+      t.regex(await refusalOf(ask(tsas.evidence, { device, at: 'yesterday' })), /^failed/);
+    },
+  );
+
+test.serial('one excursion of a clock is seen at every zoom from a year to a second', async (t) => {
+  const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'auditor');
+  for (const [span, end, step, most] of [
+    [YEAR, 0, DAY, 2],
+    [DAY, 0, 300 * SECOND, 16],
+    [HOUR / 2, excursion + HOUR / 4, 0, 181],
+    [SECOND, excursion + 500, 0, 1],
+  ] as const) {
+    const past = await ask(clockPast, { node: 'n1', span, end });
+    t.is(past.step, step);
+    t.true(past.points.length <= most, `${past.points.length} points`);
+    t.is(past.points.filter(({ highest }) => highest === 9e6).length, 1);
+  }
+});
