@@ -23,6 +23,7 @@ import { suspicions } from '../node/participant-watch.js';
 import type { CommandResult } from '../node/proposals.js';
 import { endWarnings, type CertificateEnd } from './certificate-ends.js';
 import { clockStatus } from './clock-status.js';
+import { lastResultsOf } from './device-counts.js';
 import type { DiskWatch } from './disk-space.js';
 import { Holdings } from './holdings.js';
 import { LabAppends } from './lab-appends.js';
@@ -209,6 +210,7 @@ export class ServedNode {
             policy: core.authority.policyFor(device),
             connected: core.isConnected(device.id),
             lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
+            lastResults: lastResultsOf(core.authority, device),
           })),
       policy: () => core.authority.policy(),
       people: () => core.authority.people(),
