@@ -33,7 +33,7 @@ export function answerOf(finding: Finding, now: TaiNs): Answer {
     case 'refused':
       return refusalOf(finding.codes, finding.message);
     case 'status':
-      return underGenesis(statusAnswer(finding.status, now), finding.trusted);
+      return underGenesis(statusAnswer(finding.status, now), finding.trusted, false);
     case 'certificate':
       return underGenesis(certificateAnswer(finding.audit), finding.trusted);
     case 'moment':
@@ -55,8 +55,8 @@ export function refusalOf(codes: readonly RefusalCode[], message: string): Answe
   };
 }
 
-/** Anybody can make a genesis, and evidence under it: no answer goes without saying so. */
-function underGenesis(answer: Answer, { genesis, hash, isCompared }: Trusted): Answer {
+/** Anybody can make a genesis, and evidence under it: no answer goes without saying so, and one about evidence says it first. */
+function underGenesis(answer: Answer, { genesis, hash, isCompared }: Trusted, isEvidence = true): Answer {
   const ofHash: Line = {
     label: said('Genesis', 'ジェネシス'),
     tone: isCompared ? 'good' : 'doubt',
@@ -75,7 +75,11 @@ function underGenesis(answer: Answer, { genesis, hash, isCompared }: Trusted): A
   const lines = [{ label: same('TAA'), text: same(genesis.clusterId) }, ofHash];
   return {
     ...answer,
-    lead: joined(answer.lead, isCompared ? null : condition, genesis.lab ? ofLaboratory : null),
+    lead: joined(
+      answer.lead,
+      isEvidence && !isCompared ? condition : null,
+      genesis.lab ? ofLaboratory : null,
+    ),
     sections: [...answer.sections, { heading: said('Where trust starts', '信頼の起点'), lines }],
   };
 }

@@ -33,6 +33,14 @@ function endOf(audit: VerifiedBundle | null): Said {
   return instant(best, taiMinusUtc);
 }
 
+const notJudged: Line = {
+  label: said('Not checked here', '確認の対象外'),
+  text: said(
+    'Which document the token is for, and whether the certificate of the TSA was revoked. A verifier of time-stamps does that.',
+    'トークンがどの文書に対するものか、TSA の証明書が失効していないかは確認しません。タイムスタンプの検証ツールをお使いください。',
+  ),
+};
+
 export function momentLines(judged: JudgedMoment): readonly Line[] {
   const { moment, signer, before, after } = judged;
   // With the leap seconds of the audits, which may know of newer ones than this page.
@@ -44,10 +52,13 @@ export function momentLines(judged: JudgedMoment): readonly Line[] {
       text: from.en === to.en ? to : said(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`),
     },
     { label: said('Was the clock vouched for?', '時計は保証されていたか'), ...clockOf(judged) },
-    { label: said('Might the TSA issue?', '発行は許可されていたか'), ...issuingOf(judged) },
+    { label: said('Was it permitted to issue?', '発行は許可されていたか'), ...issuingOf(judged) },
     ...(signer === null
       ? []
-      : [{ label: said('Did this TSA sign the token?', 'この TSA のトークンか'), ...signerOf(signer) }]),
+      : [
+          { label: said('Did this TSA sign the token?', 'この TSA のトークンか'), ...signerOf(signer) },
+          notJudged,
+        ]),
   ];
 }
 

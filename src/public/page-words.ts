@@ -9,7 +9,7 @@ export const verifyWords = {
     'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
   ),
   drop: said(
-    'Drop the receipt or bracket and the genesis here, with a time-stamp token if you ask about one.',
+    'Drop a receipt or bracket here, with the genesis and perhaps a time-stamp token.',
     '受領証またはブラケットと、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
   ),
   choose: said('Choose files', 'ファイルを選択'),

@@ -30,7 +30,7 @@ test('a record is told in sentences, with the name of its device', (t) => {
   t.regex(said(last('measurement'), 'ja'), /tsa-1 の時計.*監査 2 不合格$/);
   t.regex(
     said(last('stopOrder'), 'en'),
-    /^A device was ordered to stop issuing\. It is about tsa-1\. .* signed it\. The reason: <b>"open" & dark\.$/,
+    /^A device was ordered to stop issuing\. It is about tsa-1\. .* signed it\. The order: stopClient\. The reason: <b>"open" & dark\.$/,
   );
   t.is(last('stopOrder')?.fields['statement.command'], 'stopClient');
   const certificate = last('certificate');

@@ -1,16 +1,24 @@
 /** The status for everybody: who may sign it, how it ages, and what it makes of the answers of the nodes. */
 
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { createPrivateKey } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'ava';
 import { publicStatusOf, type Heard } from '../../cmd/taactl/public-status.js';
 import { bytesOf } from '../../src/base/bytes.js';
+import { nodeVerifier } from '../../src/base/crypto.js';
+import { protectKey } from '../../src/pki/key-protection.js';
+import { encodePem } from '../../src/pki/pem.js';
 import { statusAnswer } from '../../src/public/status-words.js';
 import { verifyStatus } from '../../src/public/status.js';
 import { taiFromDate } from '../../src/time/leap-table.js';
-import { isOneSentence } from '../taactl/run.js';
-import { twoNodes } from '../taactl/two-nodes.js';
-import { born } from '../verify/genesis-fixture.js';
+import { verifyGenesis } from '../../src/verify/genesis.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
+import { directoryFor } from '../directory-for.js';
+import { cluster, startFake } from '../rpc/fake-node.js';
+import { taactl } from '../taactl/run.js';
+import { fixture } from '../verify/fixtures.js';
+import { born, genesisFixture, signGenesis } from '../verify/genesis-fixture.js';
 import { signingCluster } from './signed-status.js';
 
 const { genesisFile, trusted, status, signed } = signingCluster();
@@ -81,18 +89,47 @@ test('the state of the service follows from its members, and names nobody whom i
   );
 });
 
-test('no page is written that its visitors would refuse', async (t) => {
-  const { ask, file } = await twoNodes(t);
-  const genesis = file('genesis', genesisFile);
-  const out = join(dirname(genesis), 'www');
-  for (const [more, why] of [
-    [[], /must be of one cluster/],
-    [['--stale-after', '2d'], /from 1min to 1d/],
-  ] as const) {
-    const ran = await ask('service', 'page', '--genesis', genesis, '--out', out, ...more);
-    t.is(ran.code, 2);
-    t.regex(ran.err, why);
-    t.true(isOneSentence(ran.err));
-  }
+test('the golden status holds under its genesis', (t) => {
+  const golden = (name: string): Uint8Array => readFileSync(fixture(`formats/${name}`));
+  const verdict = verifyStatus(
+    golden('status.json'),
+    verifyGenesis(golden('status-genesis.cbor'), nodeVerifier),
+  );
+  t.like(verdict, { ok: true, service: 'reduced', signer: { role: 'auditor' } });
+});
+
+test('taactl writes what a node says, also that none answers, and nothing that visitors would refuse', async (t) => {
+  const { node, servers } = await startFake(t);
+  const directory = directoryFor(t, 'taa-status-');
+  const file = (name: string, contents: string | Uint8Array): string => {
+    writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const { genesis, admin } = genesisFixture();
+  const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
+  const { chain, key } = cluster.material('auditor', 'status-page');
+  const out = join(directory, 'www');
+  const flags = [
+    ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
+    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
+    ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+    ...['--key', file('own.key', protectKey(createPrivateKey(key), bytesOf('a long passphrase')))],
+    ...['--passphrase-file', file('passphrase', 'a long passphrase')],
+  ];
+  const write = (trust: Uint8Array, ...more: readonly string[]) =>
+    taactl([...flags, '--genesis', file('genesis', trust), ...more]);
+  const written = () =>
+    verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
+
+  t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
+  t.regex((await write(ours, '--stale-after', '2d')).err, /from 1min to 1d/);
   t.false(existsSync(out));
+  t.like(await write(ours), { code: 0, err: '' });
+  t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
+  t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
+  node.doors.admin.status = () => {
+    throw new RpcError('SHUTTING_DOWN');
+  };
+  t.like(await write(ours), { code: 0, err: '' });
+  t.like(written(), { service: 'unreachable' });
 });

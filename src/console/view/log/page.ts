@@ -2,7 +2,7 @@
 
 import { count, time } from '../format.js';
 import { h, type Child } from '../html.js';
-import { card, empty, field, heading, link, table, toolbar } from '../parts.js';
+import { button, card, empty, field, heading, link, table, toolbar } from '../parts.js';
 import type { Visit } from '../visit.js';
 import { filterNames, findRecords, known, type Filter, type Known, type LogRecord } from './api.js';
 import { openRecord } from './record.js';
@@ -10,7 +10,7 @@ import { happened } from './sentences.js';
 import { typeName } from './types.js';
 import { words } from './words.js';
 
-const EVERY_MS = 5_000;
+const EVERY_MS = 2_000;
 
 const numberIn = (text = ''): number | null => (/^\d{1,15}$/.test(text) ? Number(text) : null);
 
@@ -92,6 +92,9 @@ function openList(visit: Visit): void {
   const isSubscriber = visit.session.role === 'subscriber';
   const asked = Object.fromEntries(filterNames.map((name) => [name, visit.params[name] ?? ''])) as Filter;
   const end = numberIn(visit.params['end']) ?? 0;
+  const isNewest = end === 0 && asked.until === '';
+  // Only on request: rows that move cannot be read, and take the focus away with them.
+  const follows = isNewest && visit.params['follow'] === 'yes';
   let loaded: Known | undefined;
   const load = async () => {
     const names = (loaded ??= await visit.ask(known, {}));
@@ -107,8 +110,13 @@ function openList(visit: Visit): void {
     ({ names, filter, found }) => {
       if (found === null) return [heading(say.title, say.ownLead), empty(say.noDevice)];
       const { records, older, size, fault } = found;
+      const toggle = (): void => visit.go('log', given({ ...filter, follow: follows ? '' : 'yes' }));
       return [
-        heading(say.title, isSubscriber ? say.ownLead : say.lead(count(size))),
+        heading(
+          say.title,
+          isSubscriber ? say.ownLead : say.lead(count(size)),
+          isNewest && button(follows ? say.pause : say.follow, toggle),
+        ),
         filterForm(visit, names, filter, isSubscriber),
         card(
           say.records,
@@ -124,6 +132,6 @@ function openList(visit: Visit): void {
         ),
       ];
     },
-    end === 0 && asked.until === '' ? EVERY_MS : null,
+    follows ? EVERY_MS : null,
   );
 }

@@ -4,7 +4,7 @@ import { count } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
 import { banner, button, card, code, facts, heading, link, note } from '../parts.js';
 import type { Visit } from '../visit.js';
-import { known, oneRecord, proofFile, proofOf, type ProofVerdict } from './api.js';
+import { known, oneRecord, proofFile, proofOf, type LogRecord, type ProofVerdict } from './api.js';
 import { circumstances, happened } from './sentences.js';
 import { typeName } from './types.js';
 import { words } from './words.js';
@@ -47,6 +47,13 @@ function proofView(visit: Visit, leaf: number, checked: Checked, again: () => vo
   ];
 }
 
+const fieldList = ({ fields }: LogRecord): Child =>
+  facts(
+    Object.keys(fields)
+      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+      .map((name) => [theirs(name), h('span', { class: 'mono' }, theirs(fields[name] ?? ''))]),
+  );
+
 export function openRecord(visit: Visit, leaf: number): void {
   const { language } = visit;
   const say = words[language];
@@ -77,15 +84,7 @@ export function openRecord(visit: Visit, leaf: number): void {
           proofView(visit, leaf, checked, () => live.refresh()),
         ),
       ),
-      card(
-        say.allFields,
-        facts(
-          Object.entries(record.fields).map(([name, value = '']) => [
-            theirs(name),
-            h('span', { class: 'mono' }, theirs(value)),
-          ]),
-        ),
-      ),
+      card(say.allFields, h('details', {}, h('summary', {}, say.asRecorded), fieldList(record))),
     ],
     null,
   );

@@ -1,6 +1,6 @@
 /** A record in sentences. */
 
-import { signed, time } from '../format.js';
+import { length, signed, time } from '../format.js';
 import { theirs, type Child } from '../html.js';
 import { translated, type Language } from '../language.js';
 import { badge, code, link, type Tone } from '../parts.js';
@@ -12,6 +12,9 @@ const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad'
 
 /** Fields that hold the number of another record. */
 const references = ['measurement', 'about', 'proposal', 'report', 'service', 'order', 'replaces'];
+
+/** Fields that say which case of its type a record is. */
+const particulars = ['kind', 'change', 'code', 'name', 'month', 'detail'];
 
 const spaced = (sentences: readonly Child[], language: Language): Child =>
   sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
@@ -31,15 +34,28 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
     return say.measured(theirs(node), device, end('low'), end('high'), sequence, outcome);
   }
   if (type === 'certificate') return say.certified(theirs(node), device, sequence);
-  const command = fields['command'];
+  const { source = '', from = '', to = '' } = fields;
+  if (type === 'clockComparison')
+    return say.compared(
+      theirs(node),
+      theirs(source),
+      signed(Number(fields['offset'])),
+      length(Number(fields['uncertainty'])),
+    );
+  const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
+  const isOfNode = type !== 'clockTransition' && /^(node|clock|leapCheck|backup|diverged)/.test(type);
+  const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
+  const command = fields['command'] ?? fields['statement.command'];
   const reason = fields['reason'] ?? fields['statement.body.reason'] ?? '';
   return spaced(
     [
-      (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown),
+      type === 'clockTransition' ? say.moved(theirs(node), code(from), code(to)) : general,
+      isOfNode && signer === undefined && say.atNode(theirs(node)),
       device !== null && say.about(device),
       device === null && identity !== undefined && say.ofIdentity(theirs(identity)),
       signer !== undefined && say.signed(theirs(signer)),
       command !== undefined && say.ordered(code(command)),
+      particular.length > 0 && say.closer(theirs(particular.join(', '))),
       reason !== '' && say.because(theirs(reason)),
     ],
     language,

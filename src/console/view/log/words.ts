@@ -4,7 +4,7 @@ import { inBoth } from '../language.js';
 export const words = inBoth({
   en: {
     title: 'Log',
-    lead: (size: string) => `${size} records. Nothing in it can be changed without that being seen.`,
+    lead: (size: string) => `${size} records. None can be changed unnoticed.`,
     ownLead: 'The records about your devices.',
     filters: { type: 'Type', device: 'Device', node: 'Node', person: 'Person', until: 'Until (UTC)' },
     any: 'Any',
@@ -15,6 +15,8 @@ export const words = inBoth({
     noneHere: 'No record fits in this part of the log; there may be older ones.',
     unreadable: 'This time is not understood. Write one that exists, the year first: 2026-11-24 12:00.',
     noDevice: 'You have no device yet.',
+    follow: 'Follow new records',
+    pause: 'Stop following',
     older: 'Older',
     newest: 'Newest',
     record: (leaf: number) => `Record ${leaf}`,
@@ -22,9 +24,8 @@ export const words = inBoth({
     whatItSays: 'What it says',
     unknown: 'A record of a type that this program does not know; its fields say what it holds.',
     allFields: 'All fields',
-    verdicts: { pass: 'passed', fail: 'failed', inconclusive: 'decided nothing' } as Readonly<
-      Record<string, string>
-    >,
+    asRecorded: 'As they are recorded; times and lengths in nanoseconds',
+    verdicts: { pass: 'passed', fail: 'failed', inconclusive: 'decided nothing' },
     measured: (
       node: Child,
       device: Child,
@@ -47,6 +48,20 @@ export const words = inBoth({
       device,
       '.',
     ],
+    compared: (node: Child, source: Child, offset: string, uncertainty: string): Child => [
+      ...['The clock of ', node, ' differed from ', source, ` by ${offset} ± ${uncertainty}.`],
+    ],
+    moved: (node: Child, from: Child, to: Child): Child => [
+      'The clock of ',
+      node,
+      ' went from ',
+      from,
+      ' to ',
+      to,
+      '.',
+    ],
+    atNode: (node: Child): Child => ['Node: ', node, '.'],
+    closer: (what: Child): Child => ['In detail: ', what, '.'],
     about: (device: Child): Child => ['It is about ', device, '.'],
     signed: (person: Child): Child => [person, ' signed it.'],
     ordered: (command: Child): Child => ['The order: ', command, '.'],
@@ -86,6 +101,8 @@ export const words = inBoth({
     noneHere: 'この範囲に該当する記録はありません。さらに古い記録にはあるかもしれません。',
     unreadable: '日時を解釈できません。実在する日時を、2026-11-24 12:00 のように年から書いてください。',
     noDevice: '機器はまだ登録されていません。',
+    follow: '新しい記録を自動表示',
+    pause: '自動表示を停止',
     older: '古い記録へ',
     newest: '最新へ',
     record: (leaf) => `記録 ${leaf}`,
@@ -93,6 +110,7 @@ export const words = inBoth({
     whatItSays: '記録の内容',
     unknown: 'このプログラムの知らない種類の記録です。内容は各項目をご覧ください。',
     allFields: 'すべての項目',
+    asRecorded: '記録されたままの値（時刻と時間の単位はナノ秒）',
     verdicts: { pass: '合格', fail: '不合格', inconclusive: '判定不能' },
     measured: (node, device, low, high, audit, verdict) => [
       ...[
@@ -109,6 +127,15 @@ export const words = inBoth({
       device,
       ` の監査 ${audit} の時刻差証明書を発行しました。`,
     ],
+    compared: (node, source, offset, uncertainty) => [
+      node,
+      ' の時計と ',
+      source,
+      ` との差は ${offset} ± ${uncertainty} でした。`,
+    ],
+    moved: (node, from, to) => [node, ' の時計の状態が ', from, ' から ', to, ' に変わりました。'],
+    atNode: (node) => ['ノードは ', node, ' です。'],
+    closer: (what) => ['詳細: ', what, '。'],
     about: (device) => ['対象の機器は ', device, ' です。'],
     signed: (person) => [person, ' が署名しました。'],
     ordered: (command) => ['命令は ', command, ' です。'],

@@ -64,7 +64,7 @@ export const words = inBoth({
       responsible: 'nobody responsible',
       due: 'no due day',
       until: 'no last day',
-    } as Readonly<Record<string, string>>,
+    },
     mend: (command: Child): Child => ['An entry is renewed or completed with ', command, '.'],
     tasks: 'What is not green, and its remedy',
     allGreen: 'Every criterion is green.',
