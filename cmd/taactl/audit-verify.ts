@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import type { AuditReport } from '../../src/auditor/audit-report.js';
-import type { DirectoryReport } from '../../src/auditor/directory-audit.js';
+import type { DirectoryReport } from '../../src/auditor/directory-report.js';
 import type { KeptCheckpoint } from '../../src/auditor/kept-checkpoints.js';
 import { nowAndThen, type TellProgress } from '../../src/auditor/progress.js';
 import { fileKinds } from '../../src/files/named-file.js';

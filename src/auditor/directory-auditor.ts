@@ -9,12 +9,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { endsOfDamage } from '../store/index.js';
 import { damage, gap } from './audit-report.js';
-import {
-  requireDataDirectory,
-  unopened,
-  type DirectoryAuditOptions,
-  type DirectoryReport,
-} from './directory-audit.js';
+import type { DirectoryAuditOptions } from './directory-checks.js';
+import { requireDataDirectory } from './directory-copy.js';
+import { unopened, type DirectoryReport } from './directory-report.js';
 import type { TellProgress } from './progress.js';
 import { withScratch } from './scratch.js';
 

@@ -12,7 +12,7 @@ import { nodeVerifier } from '../base/crypto.js';
 import { verifyGenesis, type Genesis } from '../verify/genesis.js';
 import { encodeMembershipSteps } from '../verify/membership-chain.js';
 import { RpcError } from '../wire/rpc-error.js';
-import { copyInto, requireDataDirectory } from './directory-audit.js';
+import { copyInto, requireDataDirectory } from './directory-copy.js';
 import { addLastRecords, type LedgerState } from './last-records.js';
 import { checkpointIn } from './leaf-proof.js';
 import type { LogReader } from '../operator/log-reader.js';
