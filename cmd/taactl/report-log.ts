@@ -1,6 +1,6 @@
 /** The reports in the log of a running node or of a copied data directory. */
 
-import { readMonth } from '../../src/authority/testimony.js';
+import { readMonth } from '../../src/authority/testimony-values.js';
 import { CborReader } from '../../src/base/cbor-reader.js';
 import { recordOf } from '../../src/verify/audit-records.js';
 import type { ReportLog } from '../../src/report/derive.js';

@@ -3,7 +3,7 @@
  * signed with a key that it had at that time. So a node's stolen keys are not enough to speak for a device.
  */
 
-import { readFacts } from '../authority/testimony.js';
+import { readFacts } from '../authority/measurement-facts.js';
 import { equalBytes } from '../base/bytes.js';
 import type { CborMap } from '../base/cbor.js';
 import { CborReader, parse } from '../base/cbor-reader.js';

@@ -34,7 +34,8 @@ import {
 import { interruptionAt } from './service.js';
 import { audited, standingFields } from './standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
-import { factsBody, type Testimony } from './testimony.js';
+import { factsBody } from './measurement-facts.js';
+import type { Testimony } from './testimony.js';
 import { deviceFailed, devicePassed } from './troubles.js';
 import type { Turn } from './turn.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';

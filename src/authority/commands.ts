@@ -12,14 +12,10 @@ import { decodeMap, parse, readMap, type CborReader } from '../base/cbor-reader.
 import type { TaiNs } from '../time/types.js';
 import { maxBodyOf } from './file-rules.js';
 import { needsSeal, openSeal, type Opened } from './seal.js';
-import {
-  readInstant,
-  readTestimony,
-  testimonyBody,
-  testimonyKinds,
-  testimonySince6,
-  type Testimony,
-} from './testimony.js';
+import { testimonyKinds, testimonySince6, type Testimony } from './testimony.js';
+import { testimonyBody } from './testimony-body.js';
+import { readTestimony } from './testimony-reading.js';
+import { readInstant } from './testimony-values.js';
 
 /** A person's signed order, as a node submits it. */
 export interface OrderCommand {

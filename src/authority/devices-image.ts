@@ -23,7 +23,7 @@ import {
   type DeviceState,
   type SessionState,
 } from './state.js';
-import { factsBody, readFacts } from './testimony.js';
+import { factsBody, readFacts } from './measurement-facts.js';
 
 export function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
   const { subscriber, identity, credentials, policy, stop, lastSequence, standing } = device;

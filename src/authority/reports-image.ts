@@ -5,7 +5,7 @@ import type { CborReader } from '../base/cbor-reader.js';
 import { formatMonth, type Month } from '../time/month.js';
 import { taiNs } from '../time/types.js';
 import { leafOrNull } from './image-reading.js';
-import { readMonth } from './testimony.js';
+import { readMonth } from './testimony-values.js';
 import { reportKey, type LaterFact, type ReportOnRecord, type ReportsState } from './reports.js';
 
 /** There may be two years of them, and they never change. */

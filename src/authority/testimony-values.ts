@@ -1,7 +1,8 @@
-/** Instants and lengths in testimony. Their limits keep every later sum of them within 64 bits. */
+/** Values that several kinds of testimony have. The limits of instants and lengths keep every later sum of them within 64 bits. */
 
 import { CborError, type CborValue } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
+import { parseMonth, type Month } from '../time/month.js';
 import { durNs, taiNs, type DurNs, type TaiNs } from '../time/types.js';
 
 const MAX_INSTANT = 1n << 62n;
@@ -28,4 +29,19 @@ export function readLength(reader: CborReader, key: string): DurNs {
     throw new CborError('outOfRange', key, 'a length of at most 36 years is expected');
   }
   return durNs(value);
+}
+
+/** @throws CborError */
+export function readMonth(reader: CborReader, key: string): Month {
+  const month = parseMonth(reader.text(key, { max: 7 }));
+  if (month === null) throw new CborError('outOfRange', key, 'a month like 2026-11 is expected');
+  return month;
+}
+
+export const readDevice = (reader: CborReader): string => reader.text('device', { min: 1, max: 64 });
+
+export function readOffset(reader: CborReader): number {
+  const value = reader.int('taiMinusUtc');
+  if (value < -1000 || value > 1000) throw new CborError('outOfRange', 'taiMinusUtc', 'seconds are expected');
+  return value;
 }

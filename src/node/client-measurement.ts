@@ -7,7 +7,7 @@
  */
 
 import type { AuditSample, MeasurementFacts } from '../authority/model.js';
-import { isJudgeable } from '../authority/testimony.js';
+import { isJudgeable } from '../authority/measurement-facts.js';
 import { bestSample } from '../authority/verdict.js';
 import { equalBytes } from '../base/bytes.js';
 import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '../time/types.js';

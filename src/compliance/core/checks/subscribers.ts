@@ -2,7 +2,7 @@
 
 import { hexOf } from '../../../base/bytes.js';
 import { asText } from '../../../base/cbor-reader.js';
-import { readNoticeSent } from '../../../authority/testimony.js';
+import { readNoticeSent } from '../../../authority/testimony-reading.js';
 import { beginningOf, formatMonth, monthAt } from '../../../time/month.js';
 import { NS_PER_S } from '../../../time/types.js';
 import { subscribersOf, type SubscriberFacts } from '../cluster-facts.js';
