@@ -6,7 +6,7 @@
 import { taiNs } from '../../src/time/types.js';
 import type { WaitingOrder__Output } from '../../src/wire/gen/taa/v1/WaitingOrder.js';
 import { utc } from './durations.js';
-import { command, flag, group, needed, optional, reason } from './options.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 import type { Fields } from './order-text.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes } from './outcome.js';
@@ -115,7 +115,7 @@ const approve = command(
   'approve <order>',
   'sign an order that somebody else gave; the last signature that it needs carries it out',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('order', order)
       .option('sha256', needed('of the order, as approval show tells it: nothing else is signed'))
       .option('force', flag('approve it even if certificates stop until members or lists are there')),
@@ -139,7 +139,7 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) 
   command(
     `${verb} <order>`,
     says,
-    (sub) => sub.positional('order', order).option('reason', reason),
+    (sub) => withDryRun(sub).positional('order', order).option('reason', reason),
     (flags, session) => {
       let ended: Fields = [];
       return submitOrder(

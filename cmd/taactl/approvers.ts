@@ -20,7 +20,7 @@ export const peopleOf = async (connection: Connection): Promise<People> =>
     }),
   );
 
-const approvalsOf = async (connection: Connection): Promise<Approvals> =>
+export const approvalsOf = async (connection: Connection): Promise<Approvals> =>
   Object.fromEntries(
     (await connection.call('GetPolicy', {})).value.approvals.map(({ orders, signatures, roles }) => [
       orders,

@@ -232,7 +232,7 @@ const recordColumns: readonly Column<SeenRecord>[] = [
   { title: 'cluster time (UTC)', value: ({ view }) => timeOf(view) },
   { title: 'type', value: ({ view }) => textOf(view, 'type') || 'unreadable' },
   { title: 'node', value: ({ view }) => textOf(view, 'node') },
-  { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
+  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
 ];
 
 const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
@@ -252,7 +252,7 @@ export const foundTable = (records: readonly SeenRecord[]): string => renderTabl
 /** A spreadsheet has room for more. */
 const csvColumns: readonly Column<SeenRecord>[] = [
   ...datedColumns.slice(0, -1),
-  { title: 'says', value: ({ view }) => (view === null ? '' : summaryOf(view)) },
+  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
 ];
 
 const recordCsv = (records: readonly SeenRecord[]): string =>

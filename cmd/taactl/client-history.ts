@@ -93,7 +93,7 @@ const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.ta
 const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
 
 const columns: readonly Column<AuditRow>[] = [
-  { title: 'time (UTC)', value: (row) => readableLabel(formatUtcOf(labelled(row))) },
+  { title: 'time (UTC)', detail: true, value: (row) => readableLabel(formatUtcOf(labelled(row))) },
   { title: 'time (JST)', value: (row) => readableLabel(formatJstOf(labelled(row))) },
   { title: 'result', value: resultOf },
   {
@@ -106,9 +106,9 @@ const columns: readonly Column<AuditRow>[] = [
     value: (row) => msText(offsetOf(row)?.uncertainty),
     right: true,
   },
-  { title: 'limit (ms)', value: ({ limit }) => String(msOf(limit)), right: true },
-  { title: 'audit', value: ({ sequence }) => String(sequence), right: true },
-  { title: 'node', value: ({ node }) => node },
+  { title: 'limit (ms)', detail: true, value: ({ limit }) => String(msOf(limit)), right: true },
+  { title: 'audit', detail: true, value: ({ sequence }) => String(sequence), right: true },
+  { title: 'node', detail: true, value: ({ node }) => node },
   { title: 'reason', value: reasonOf },
 ];
 

@@ -11,13 +11,16 @@ import { submitOrder } from './orders.js';
 import { usageError } from './outcome.js';
 import { deviceId } from './settings.js';
 import type { Connected } from './settings.js';
-import { command, needed, reason, type Command } from './options.js';
+import { command, needed, reason, type Command, withDryRun } from './options.js';
 
 const add = command(
   'add-key <certificate>',
   'register an additional key of a device',
   (sub) =>
-    sub.positional('certificate', needed("PEM certificate over the new key, for the device's identity")),
+    withDryRun(sub).positional(
+      'certificate',
+      needed("PEM certificate over the new key, for the device's identity"),
+    ),
   (flags, session) => submitOrder(flags, session, (connected) => additionOf(connected, flags.certificate)),
 );
 
@@ -41,7 +44,7 @@ function judge(verb: string, command: 'suspendCredential' | 'restoreCredential',
       `${verb} <device> <sha256>`,
       says,
       (sub) =>
-        sub
+        withDryRun(sub)
           .positional('device', deviceId)
           .positional('sha256', needed('of the key, as client show tells it; the first 8 digits or more'))
           .option('reason', reason)

@@ -16,7 +16,7 @@ import { submitOrder } from './orders.js';
 import { usageError } from './outcome.js';
 import { deviceId, type Connected, type GlobalFlags, type Session } from './settings.js';
 import { readFileOf } from './trust.js';
-import { needed, type Command } from './options.js';
+import { needed, type Command, withDryRun } from './options.js';
 
 export const unitCommands: readonly Command[] = [
   (cli, session) =>
@@ -24,7 +24,7 @@ export const unitCommands: readonly Command[] = [
       'add-unit <device> <certificates..>',
       'register certificates of time-stamping units, so that time-stamps can be tied to the device',
       (sub) =>
-        sub.positional('device', deviceId).positional('certificates', {
+        withDryRun(sub).positional('device', deviceId).positional('certificates', {
           type: 'string',
           array: true,
           demandOption: true,
@@ -43,7 +43,7 @@ export const unitCommands: readonly Command[] = [
       'remove-unit <device> <sha256>',
       'order that a time-stamping unit no longer issues for the device',
       (sub) =>
-        sub
+        withDryRun(sub)
           .positional('device', deviceId)
           .positional(
             'sha256',

@@ -15,7 +15,7 @@ import { submitOrder } from './orders.js';
 import { unitCommands } from './client-units.js';
 import { requireHarmlessFor } from './policy-gaps.js';
 import { deviceId } from './settings.js';
-import { command, flag, group, needed, optional, reason, type Command } from './options.js';
+import { command, flag, group, needed, optional, reason, type Command, withDryRun } from './options.js';
 
 const lengths = {
   limit: 'limit',
@@ -30,7 +30,7 @@ const register = command(
   'register',
   'register a device with its key',
   (sub) =>
-    withPolicy(sub)
+    withPolicy(withDryRun(sub))
       .option('client-cert', optional("PEM file with the device's certificate"))
       .option('identity', optional('taa://<cluster>/client/<name>, with --public-key'))
       .option('public-key', optional("PEM file with the device's public key"))
@@ -75,7 +75,7 @@ const setPolicy = command(
   'set-policy <device>',
   "order a device's exceptions from the cluster policy; they replace all earlier ones",
   (sub) =>
-    withPolicy(sub.positional('device', deviceId)).option(
+    withPolicy(withDryRun(sub).positional('device', deviceId)).option(
       'none',
       flag('no exceptions: the cluster policy applies as a whole'),
     ),
@@ -141,7 +141,7 @@ function order(
     cli.command(
       `${name} <device>`,
       describe,
-      (sub) => sub.positional('device', deviceId).option('reason', reason),
+      (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
       (flags) => submitOrder(flags, session, { command, device: flags.device, reason: flags.reason }),
     );
 }

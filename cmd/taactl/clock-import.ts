@@ -10,7 +10,7 @@ import { formatPs } from './durations.js';
 import { readImports, readInForce, requireRoom, textOf } from './import-files.js';
 import { usageError } from './outcome.js';
 import { submitOrder } from './orders.js';
-import { command, group, needed } from './options.js';
+import { command, group, needed, withDryRun } from './options.js';
 
 /** With the files exchanged, the correction would be recorded for good with the wrong sign. */
 function requireSides(own: CggttsFile, nict: CggttsFile): void {
@@ -101,7 +101,7 @@ const importCommonView = command(
   'common-view',
   "TAA - UTC(NICT) at a node's site, from CGGTTS files (versions 01, 02 and 2E) of both receivers",
   (sub) =>
-    sub
+    withDryRun(sub)
       .option('of', needed('node at whose site the receiver stands'))
       .option('own', needed("CGGTTS file of the site's receiver"))
       .option('nict', needed('CGGTTS file of NICT for the same days')),
@@ -135,7 +135,7 @@ const importCommonView = command(
 const importCircular = command(
   'circular-t',
   'UTC - UTC(NICT) from a BIPM Circular T (text, any layout)',
-  (sub) => sub.option('file', needed('cirt.NNN as published')),
+  (sub) => withDryRun(sub).option('file', needed('cirt.NNN as published')),
   async (flags, session) => {
     const [bytes = new Uint8Array(0)] = readImports([flags.file]);
     const read = (rules: FileRules) => parseCircularT(textOf(bytes), 'NICT', rules);

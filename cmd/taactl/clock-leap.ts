@@ -13,7 +13,7 @@ import { print, withConnection } from './settings.js';
 import { answerJson, column } from './status.js';
 import { submitOrder } from './orders.js';
 import { renderTable } from './table.js';
-import { command, flag, needed, type Command } from './options.js';
+import { command, flag, needed, type Command, withDryRun } from './options.js';
 
 const show = command(
   ['show', '$0'],
@@ -48,9 +48,18 @@ function leapTable(answers: readonly ClockAnswer[]): string {
       { title: 'indicators', value: column(({ leapStatus }) => leapStatus?.indicator ?? '') },
       { title: 'operator', value: column(({ leapStatus }) => leapStatus?.operator ?? '') },
       { title: 'decision', value: column(({ leapStatus }) => leapStatus?.decision ?? '') },
-      { title: 'table', value: column(({ leapStatus }) => (leapStatus?.tableHash ?? '').slice(0, 8)) },
+      {
+        title: 'table',
+        detail: true,
+        value: column(({ leapStatus }) => (leapStatus?.tableHash ?? '').slice(0, 8)),
+      },
       { title: 'ends', value: column(({ leapStatus }) => day(leapStatus?.tableExpiresPosixS)) },
-      { title: 'days left', value: column(({ leapStatus }) => leapStatus?.tableDaysLeft ?? ''), right: true },
+      {
+        title: 'days left',
+        detail: true,
+        value: column(({ leapStatus }) => leapStatus?.tableDaysLeft ?? ''),
+        right: true,
+      },
       {
         title: 'approved',
         value: column(({ leapStatus }) => {
@@ -88,7 +97,7 @@ const approve = command(
   'approve',
   'approve a leap-seconds.list: nodes that use another one stop issuing',
   (sub) =>
-    sub
+    withDryRun(sub)
       .option('file', needed('the list as published by IERS'))
       .option('source', needed('e.g. "IERS Bulletin C 73"'))
       .option(
@@ -160,7 +169,7 @@ const enter = command(
   'enter',
   'enter what was announced about the end of a month that the list does not cover',
   (sub) =>
-    sub
+    withDryRun(sub)
       .option('month', needed('month at whose end it is, e.g. 2027-06'))
       .option('change', {
         choices: Object.keys(changes) as (keyof typeof changes)[],

@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import type { ClockRelease } from '../../src/authority/model.js';
 import { submitOrder } from './orders.js';
 import type { GlobalFlags, Session } from './settings.js';
-import { needed } from './options.js';
+import { needed, withDryRun } from './options.js';
 
 const releases: Readonly<Record<string, ClockRelease>> = {
   latch: 'latch',
@@ -17,7 +17,7 @@ export function releaseCommand(cli: Argv<GlobalFlags>, session: Session): void {
     'release',
     'let the clock of a node resume after a quarantine, a dispute or a forward jump',
     (sub) =>
-      sub
+      withDryRun(sub)
         .option('node', needed('whose clock'))
         .option('what', {
           choices: Object.keys(releases),

@@ -69,7 +69,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
     [
       { title: 'node', value: ({ node }) => node },
       { title: 'state', value: column(({ state }) => word(state) ?? '') },
-      { title: 'utc', value: column(utcOf) },
+      { title: 'utc', value: column(utcOf), short: column((clock) => utcOf(clock).slice(0, 19)) },
       {
         title: 'bound',
         value: column((clock) => {
@@ -81,18 +81,23 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'leap', value: column(({ leap }) => word(leap) ?? '') },
       {
         title: 'leap table',
+        detail: true,
         value: column(({ leapStatus }) => {
           if (leapStatus?.approved === false) return 'NOT APPROVED';
           return leapStatus?.approvedHash === '' ? 'built in' : 'approved';
         }),
       },
-      { title: 'epoch', value: column(({ epoch }) => epoch), right: true },
-      { title: 'monitored', value: column(({ unmonitored }) => (unmonitored ? 'no' : 'yes')) },
+      { title: 'epoch', detail: true, value: column(({ epoch }) => epoch), right: true },
+      { title: 'monitored', detail: true, value: column(({ unmonitored }) => (unmonitored ? 'no' : 'yes')) },
       { title: 'anomaly', value: column(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
       { title: 'peers', value: column(({ peers }) => peers) },
       { title: 'serves in', value: column(servesIn) },
-      { title: 'corrected in 24 h', value: column(({ correctionsNs }) => formatNs(BigInt(correctionsNs))) },
-      { title: 'source', value: column(({ sourceName }) => sourceName) },
+      {
+        title: 'corrected in 24 h',
+        detail: true,
+        value: column(({ correctionsNs }) => formatNs(BigInt(correctionsNs))),
+      },
+      { title: 'source', detail: true, value: column(({ sourceName }) => sourceName) },
     ],
     answers,
   );
@@ -118,13 +123,13 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
     [
       { title: 'node', value: ({ node }) => node },
       { title: 'source', value: ({ name }) => name },
-      { title: 'address', value: ({ address }) => address || 'none' },
+      { title: 'address', detail: true, value: ({ address }) => address || 'none' },
       { title: 'role', value: ({ role }) => role },
-      { title: 'accepted', value: ({ accepted }) => accepted, right: true },
+      { title: 'accepted', detail: true, value: ({ accepted }) => accepted, right: true },
       { title: 'rejected', value: ({ rejected }) => rejected, right: true },
       { title: 'node - source', value: offsetOf },
       { title: 'age', value: ageOf, right: true },
-      { title: 'questions left', value: ({ questionsLeft }) => questionsLeft, right: true },
+      { title: 'questions left', detail: true, value: ({ questionsLeft }) => questionsLeft, right: true },
     ],
     all,
   );

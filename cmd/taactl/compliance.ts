@@ -122,7 +122,7 @@ const exportCommand = command(
       async (table, { facts, evidence }) => writeExport(folder, table, facts.entries, await evidence()),
     );
     printFields(session, flags, { folder, ...written });
-    if (flags.output === 'table')
+    if (flags.output === 'table' || flags.output === 'wide')
       session.stdout.write('Give the examiner the fingerprint by another way than the folder.\n');
   },
 );

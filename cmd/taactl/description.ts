@@ -2,6 +2,7 @@
 
 import type { Argv, Options } from 'yargs';
 import { loadCommands } from './commands.js';
+import { declareWatch } from './modes.js';
 import { globalOptions, type GlobalFlags, type Session } from './settings.js';
 
 export interface OptionDescription {
@@ -67,6 +68,7 @@ function described(
       },
   }) as unknown as Argv<GlobalFlags>;
   declare(cli);
+  declareWatch(cli, head.words);
   return { ...head, positionals, options, commands };
 }
 

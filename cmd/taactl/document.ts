@@ -2,7 +2,7 @@
 
 import { hexOf } from '../../src/base/bytes.js';
 import { documentMaker, readDocument, sendAll } from './entry-options.js';
-import { command, group, needed, optional, reason } from './options.js';
+import { command, group, needed, optional, reason, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { print, withConnection, type Connected } from './settings.js';
@@ -102,7 +102,7 @@ const get = command(
 const erase = command(
   'erase <hash>',
   'erase a document, or the texts of an entry, at every node and for ever',
-  (sub) => sub.positional('hash', hash).option('reason', reason),
+  (sub) => withDryRun(sub).positional('hash', hash).option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, async (connected) => ({
       command: 'eraseDocument',

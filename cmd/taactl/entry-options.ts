@@ -163,6 +163,7 @@ export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Do
 }
 
 export async function sendAll(connected: Connected, documents: readonly Document[]): Promise<void> {
+  if (connected.connection.isReadOnly) return;
   const { sendDocument } = await import('../../src/operator/documents.js');
   for (const document of documents) await sendDocument(connected.connection, document);
 }

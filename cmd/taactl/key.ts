@@ -16,7 +16,8 @@ import { unitsOf } from './client-units.js';
 import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubtful } from './doubtful-certificates.js';
 import { parseInstant, utc } from './durations.js';
 import { lateNodes } from './late-nodes.js';
-import { command, group, needed, optional, reason } from './options.js';
+import { command, group, needed, optional, reason, withDryRun } from './options.js';
+import { rehearse } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
 import { renderFields } from './table.js';
@@ -46,7 +47,7 @@ const compromise = command(
   'compromise <lost-key>',
   'refuse a key that somebody else may have, wherever it is used, at once and for ever',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional(
         'lost-key',
         needed(
@@ -68,9 +69,11 @@ const compromise = command(
       await connected.connection.askNewest();
       await requireKnown(connected);
       const key = await keyGiven(connected, flags.lostKey);
-      const request = await requestFor(connected, key, flags, since);
       const holders = await holdersOf(connected, key.spki);
-      const done = await refuseEverywhere(connected, key.spki, holders, since, flags.reason);
+      const steps = await stepsAgainst(connected, key.spki, holders, since, flags.reason);
+      if (flags.dryRun === true) return rehearse(flags, session, connected, steps);
+      const request = await requestFor(connected, key, flags, since);
+      const done = await carryOut(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const late = await lateNodes(connected.connection, last);
@@ -166,17 +169,15 @@ interface Done {
 }
 
 /** Each order is told apart on record, and can be given again if this command is interrupted. Whoever reports their own key is the last. */
-async function refuseEverywhere(
+async function stepsAgainst(
   connected: Connected,
   spki: Uint8Array,
   { devices, units, people }: Holders,
   since: TaiNs | null,
   why: string,
-): Promise<readonly Done[]> {
-  const { connection, credentials } = connected;
-  const { signAndSubmit } = await import('../../src/operator/ordering.js');
+): Promise<readonly Step[]> {
   const [device] = devices;
-  const self = credentials.person.name;
+  const self = connected.credentials.person.name;
   const steps: Step[] = [
     ...(device === undefined
       ? []
@@ -186,6 +187,14 @@ async function refuseEverywhere(
   for (const each of units) steps.push(await withoutUnit(connected, each, spki));
   for (const name of [...people].sort((a, b) => Number(a === self) - Number(b === self)))
     steps.push(step({ command: 'suspendPerson', name, reason: why }, name));
+  return steps;
+}
+
+async function carryOut(
+  { connection, credentials }: Connected,
+  steps: readonly Step[],
+): Promise<readonly Done[]> {
+  const { signAndSubmit } = await import('../../src/operator/ordering.js');
   const done: Done[] = [];
   for (const { order, details, whom } of steps) {
     const committed = await signAndSubmit(connection, credentials.person, order, details).catch(

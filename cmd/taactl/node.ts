@@ -8,13 +8,13 @@ import type { Member } from '../../src/verify/membership.js';
 import { awaitedAttestation } from './attestation.js';
 import { inspectCommand } from './node-inspect.js';
 import { listCommand } from './node-list.js';
-import { submitOrder } from './orders.js';
+import { rehearse, submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { isAddress, print, withConnection, type GlobalFlags, type Session } from './settings.js';
 import { bestView, leads, statusOfAll, unseenLeader, type StatusAnswer } from './status.js';
 import { renderFields } from './table.js';
 import { waitingIn } from './waiting.js';
-import { command, flag, group, needed, optional, reason } from './options.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 
 /** An election, and the time that the old leader gives it. */
 const TRANSFER_DEADLINE_MS = 15_000;
@@ -25,7 +25,7 @@ const ASK_AGAIN_MS = 500;
 const renewIssuing = command(
   'renew-issuing <certificate>',
   'put a new certificate for the issuing key of a member in force, or a new key; the node takes it up at once',
-  (sub) => sub.positional('certificate', needed('PEM certificate of taactl ca renew-issuing')),
+  (sub) => withDryRun(sub).positional('certificate', needed('PEM certificate of taactl ca renew-issuing')),
   async (flags, session) => {
     const { readCertificateFile } = await import('../../src/operator/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
@@ -61,7 +61,7 @@ function add(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
     'add <member>',
     'order that a node joins; it gets its vote automatically once it has the whole log (a standby never)',
-    (sub) => withAddress(sub.positional('member', memberFile)),
+    (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
     (flags) =>
       submit(flags, session, async (cluster) => ({
         command: 'addNode',
@@ -76,7 +76,7 @@ function replace(cli: Argv<GlobalFlags>, session: Session): void {
     'order that a new node takes the place of a member, which leaves for good',
     (sub) =>
       withForce(
-        withAddress(sub.positional('node', nodeName).positional('member', memberFile)).option(
+        withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
           'reason',
           reason,
         ),
@@ -95,7 +95,7 @@ function remove(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
     'remove <node>',
     'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
-    (sub) => withForce(sub.positional('node', nodeName).option('reason', reason)),
+    (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', reason)),
     (flags) =>
       submit(flags, session, () =>
         Promise.resolve({ command: 'removeNode', node: flags.node, reason: flags.reason }),
@@ -107,7 +107,7 @@ function promote(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
     'promote <node>',
     'make a standby a voter, once it has caught up',
-    (sub) => sub.positional('node', nodeName),
+    (sub) => withDryRun(sub).positional('node', nodeName),
     (flags) => submit(flags, session, () => Promise.resolve({ command: 'promoteNode', node: flags.node })),
   );
 }
@@ -141,9 +141,11 @@ async function submit(
   session: Session,
   actOf: (cluster: string) => Promise<MembershipOrder>,
 ): Promise<void> {
-  await withConnection(flags, session, async ({ connection, credentials }) => {
+  await withConnection(flags, session, async (connected) => {
+    const { connection, credentials } = connected;
     const act = await actOf(connection.cluster);
     await lookAhead(connection, session, act, flags.force);
+    if (flags.dryRun === true) return rehearse(flags, session, connected, [{ order: act }]);
     const { signAndSubmit } = await import('../../src/operator/ordering.js');
     const committed = await signAndSubmit(connection, credentials.person, act);
     const waiting = waitingIn(committed, session);
@@ -255,7 +257,7 @@ function raiseVersion(cli: Argv<GlobalFlags>, session: Session): void {
     'raise-version <next>',
     'put a newer version of the replicated state machine in force, once every member runs a program that knows it',
     (sub) =>
-      sub
+      withDryRun(sub)
         .positional('next', {
           type: 'number',
           demandOption: true,
@@ -302,7 +304,7 @@ function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
     'prefer-site [site]',
     'order at which site the leader should be: leadership goes there, and returns there after a failure',
     (sub) =>
-      sub
+      withDryRun(sub)
         .positional('site', optional('site of a full member'))
         .option('none', flag('anywhere: no site is preferred'))
         .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),

@@ -8,7 +8,7 @@ import { parseTemplate, TemplateError } from '../../src/notices/template.js';
 import { variablesOf } from '../../src/notices/variables.js';
 import { builtinText } from '../../src/notices/index.js';
 import { parseInstant } from './durations.js';
-import { command, group, optional } from './options.js';
+import { command, group, optional, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { usageError } from './outcome.js';
 import { print, wholeNumber, withConnection } from './settings.js';
@@ -81,7 +81,7 @@ const send = command(
   'send <about>',
   'tell subscribers of a planned interruption, of an expected recovery, or that a published document changes',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('about', {
         choices: ['interruption', 'recovery', 'disclosure'] as const,
         demandOption: true,
@@ -141,7 +141,7 @@ const setText = command(
   'set <topic> <language> [file]',
   'order another text; without a file, the built-in one again',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('topic', topic)
       .positional('language', language)
       .positional('file', optional('its first line is the subject; {device} and others stand for values')),

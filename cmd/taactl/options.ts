@@ -10,6 +10,14 @@ export const flag = (describe: string) => ({ type: 'boolean', default: false, de
 /** Of an order. */
 export const reason = needed('reason for the audit log, at most 256 bytes');
 
+/** For a command whose only effects are orders (`submitOrder`) and the documents that they name (`sendAll`): both obey it. */
+export const withDryRun = <Flags>(cli: Argv<Flags>) =>
+  cli.option('dry-run', {
+    type: 'boolean',
+    nargs: 0,
+    describe: 'show what would be signed and what would change; sign and send nothing',
+  });
+
 /** Adds itself to a command line. */
 export type Command = (cli: Argv<GlobalFlags>, session: Session) => unknown;
 

@@ -5,6 +5,7 @@ import type { Approval } from '../../src/authority/model.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import type { Connection } from '../../src/operator/connection.js';
 import type { GetPolicyResponse__Output } from '../../src/wire/gen/taa/v1/GetPolicyResponse.js';
+import { deviceChanges } from './device-changes.js';
 import { formatNs, formatSpan } from './durations.js';
 
 export interface Change {
@@ -37,8 +38,16 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       ];
     case 'promoteNode':
       return [{ what: `node ${order.node}`, from: 'standby', to: 'full' }];
+    case 'preferSite': {
+      const { preferredSite } = (await connection.call('GetStatus', {})).value;
+      return [{ what: 'preferred site', from: preferredSite === '' ? null : preferredSite, to: order.site }];
+    }
+    case 'raiseVersion': {
+      const { stateMachineVersion } = (await connection.call('GetStatus', {})).value;
+      return [{ what: 'state machine', from: String(stateMachineVersion), to: String(order.version) }];
+    }
     default:
-      return [];
+      return deviceChanges(connection, order);
   }
 }
 

@@ -4,6 +4,7 @@ import type { Order } from '../../src/authority/orders/index.js';
 import type { Details } from '../../src/operator/ordering.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { deviceNamed, isDeviceId } from './devices.js';
+import type { printPlanned } from './dry-run.js';
 import { CliError, exitCodes } from './outcome.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
 import { renderFields } from './table.js';
@@ -32,13 +33,11 @@ export async function submitOrder(
     const order = await onDevice(connected, typeof given === 'function' ? await given(connected) : given);
     await requireVersion(connection, order);
     const said = typeof says === 'function' ? await says(connected) : says;
+    const body = typeof details === 'function' ? details() : details;
+    if (flags.dryRun === true)
+      return rehearse(flags, session, connected, [{ order, details: body, says: said }]);
     const { signAndSubmit } = await import('../../src/operator/ordering.js');
-    const committed = await signAndSubmit(
-      connection,
-      credentials.person,
-      order,
-      typeof details === 'function' ? details() : details,
-    );
+    const committed = await signAndSubmit(connection, credentials.person, order, body);
     const waiting = waitingIn(committed, session);
     const results = waiting === null ? await made(connected, committed.leaf) : {};
     const device = committed.device ?? ('device' in order ? order.device : null);
@@ -64,6 +63,10 @@ export async function submitOrder(
     );
   });
 }
+
+/** In the place of signing, under --dry-run. */
+export const rehearse: typeof printPlanned = async (...given) =>
+  (await import('./dry-run.js')).printPlanned(...given);
 
 /** The same order with the id of the device, which the person may have named otherwise. */
 async function onDevice(connected: Connected, order: Order): Promise<Order> {

@@ -1,6 +1,6 @@
 /**
  * What a command prints: one document. JSON and YAML carry the same value with stable camelCase keys, 64-bit integers as
- * decimal strings and bytes as lower-case hex; the table is for reading.
+ * decimal strings with plain numbers beside them, and bytes as lower-case hex; the table is for reading.
  */
 
 import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs';
@@ -8,9 +8,10 @@ import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import { writeFileAtomically } from '../../src/files/atomic-file.js';
 import { usageError } from './outcome.js';
+import { withPlainNumbers } from './plain-numbers.js';
 import { printable } from './table.js';
 
-export const outputFormats = ['table', 'json', 'yaml'] as const;
+export const outputFormats = ['table', 'wide', 'json', 'yaml'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
@@ -18,6 +19,10 @@ export type Json = string | number | boolean | null | readonly Json[] | { readon
 /** Where text goes. `process.stdout` is one. */
 export interface Sink {
   write(text: string): unknown;
+  /** Of a terminal. */
+  readonly isTTY?: boolean;
+  readonly rows?: number;
+  readonly columns?: number;
 }
 
 /**
@@ -27,15 +32,18 @@ export interface Sink {
 const escaped = (text: string): string =>
   text.replace(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
 
+const yamlOf = (value: Json): string => stringify(withPlainNumbers(value), { lineWidth: 0 });
+
 export function printDocument(sink: Sink, format: OutputFormat, value: Json, table: () => string): void {
   switch (format) {
     case 'json':
-      sink.write(escaped(`${JSON.stringify(value, null, 2)}\n`));
+      sink.write(escaped(`${JSON.stringify(withPlainNumbers(value), null, 2)}\n`));
       return;
     case 'yaml':
-      sink.write(escaped(stringify(value, { lineWidth: 0 })));
+      sink.write(escaped(yamlOf(value)));
       return;
     case 'table':
+    case 'wide':
       // Cells are clean already; remarks below a table may quote what a node said.
       sink.write(table().split('\n').map(printable).join('\n'));
   }
@@ -45,12 +53,13 @@ export function printDocument(sink: Sink, format: OutputFormat, value: Json, tab
 export function printStreamed(sink: Sink, format: OutputFormat, value: Json, line: () => string): void {
   switch (format) {
     case 'json':
-      sink.write(escaped(`${JSON.stringify(value)}\n`));
+      sink.write(escaped(`${JSON.stringify(withPlainNumbers(value))}\n`));
       return;
     case 'yaml':
-      sink.write(escaped(`---\n${stringify(value, { lineWidth: 0 })}`));
+      sink.write(escaped(`---\n${yamlOf(value)}`));
       return;
     case 'table':
+    case 'wide':
       sink.write(line());
   }
 }

@@ -12,7 +12,7 @@ import { usageError } from './outcome.js';
 import { submitOrder } from './orders.js';
 import { print, withConnection, type GlobalFlags, type Session } from './settings.js';
 import { renderTable } from './table.js';
-import { group, needed, optional, reason, type Command } from './options.js';
+import { group, needed, optional, reason, type Command, withDryRun } from './options.js';
 
 export const personCommands = group(
   'person',
@@ -80,7 +80,7 @@ function register(cli: Argv<GlobalFlags>, session: Session): void {
     'register <certificate>',
     'appoint a person: name, role and key are those of the certificate',
     (sub) =>
-      sub
+      withDryRun(sub)
         .positional(
           'certificate',
           needed(
@@ -118,7 +118,7 @@ function judge(verb: string, command: 'suspendPerson' | 'restorePerson', says: s
     cli.command(
       `${verb} <name>`,
       says,
-      (sub) => sub.positional('name', personName).option('reason', reason),
+      (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
       (flags) => order(flags, session, { command, name: flags.name, reason: flags.reason }, flags.name),
     );
 }
@@ -128,7 +128,7 @@ function rotate(cli: Argv<GlobalFlags>, session: Session): void {
     'rotate <certificate>',
     "replace a person's key: one's own or, if the old one is lost, by an administrator",
     (sub) =>
-      sub
+      withDryRun(sub)
         .positional(
           'certificate',
           needed("PEM certificate over the person's new key, for the same name and role"),

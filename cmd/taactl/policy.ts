@@ -14,7 +14,7 @@ import { requireHarmless } from './policy-gaps.js';
 import { signaturesText } from './order-changes.js';
 import { print, withConnection } from './settings.js';
 import { renderFields } from './table.js';
-import { command, group, needed } from './options.js';
+import { command, group, needed, withDryRun } from './options.js';
 
 const show = command(
   'show',
@@ -54,7 +54,7 @@ const change = command(
   'change <file>',
   'order a change of the policy; it applies to audits measured from then on',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('file', needed('YAML with what is to change'))
       .option('based-on', {
         type: 'number',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { dayText } from '../../src/files/written-day.js';
 import type { Version } from '../../src/practice/version.js';
 import { documentMaker } from './entry-options.js';
-import { command, flag, group, needed, optional } from './options.js';
+import { command, flag, group, needed, optional, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes } from './outcome.js';
 import {
@@ -107,7 +107,7 @@ const publish = command(
   'publish <directory>',
   'register a new version, and tell the subscribers; refused while an item is missing',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('directory', directory)
       .option('url', optional('where everybody can read it; the nodes watch this page. Default: as before'))
       .option('from', optional('day (in Japan) from which it is in force; default: at once'))

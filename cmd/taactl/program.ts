@@ -6,6 +6,7 @@
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
 import { loadCommands } from './commands.js';
+import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './modes.js';
 import type { Command } from './options.js';
 import { exitCodeOf, exitCodes, messageOf, usageError } from './outcome.js';
 import { globalOptions, type Session, type Surroundings } from './settings.js';
@@ -45,8 +46,24 @@ function requireDevice(flags: object): true {
   return true;
 }
 
-/** These commands with their options. A command line that it refuses is thrown as a usage error. */
-export function commandTree(version: string, session: Session, commands: readonly Command[]): Argv {
+/** Whenever yargs runs a command it lays out its help, to show it after a failure. That is never done here, and is slow. */
+function skipUnaskedHelp(cli: Argv): void {
+  const inside = cli as unknown as {
+    getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
+  };
+  inside.getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
+}
+
+/**
+ * These commands with their options. A command line that it refuses is thrown as a usage error.
+ * @param words of the command that is going to be parsed
+ */
+export function commandTree(
+  version: string,
+  session: Session,
+  commands: readonly Command[],
+  words: readonly string[],
+): Argv {
   const cli = globalOptions(yargs())
     .scriptName('taactl')
     .locale('en')
@@ -68,29 +85,46 @@ export function commandTree(version: string, session: Session, commands: readonl
       const said = (message ?? 'the command line cannot be understood').replaceAll(/\s*\n\s*/g, ' ');
       const given = cli.parsed === false ? [] : cli.parsed.argv._;
       // The text that a check returns arrives both as message and as error.
-      throw error instanceof Error ? error : usageError(withCommand(said, given.map(String)));
+      throw error instanceof Error ? error : usageError(withCommand(aboutModes(said), given.map(String)));
     })
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
     .check(requireDevice);
+  skipUnaskedHelp(cli);
+  declareWatch(cli, words);
   for (const command of commands) command(cli, session);
   return cli;
 }
 
 /** Runs one command line. @returns the exit code; never throws */
-export async function runTaactl(options: ProgramOptions, surroundings: Surroundings): Promise<number> {
-  const session: Session = { ...surroundings, exitCode: exitCodes.ok };
+export function runTaactl(options: ProgramOptions, surroundings: Surroundings): Promise<number> {
+  return reported(surroundings, async () => {
+    const line = commandLine(options.arguments);
+    const commands = await loadCommands(line.words[0]);
+    requirePlainDryRun(line.args);
+    const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
+      const session: Session = { ...given, exitCode: exitCodes.ok };
+      const cli = commandTree(options.version, session, commands, line.words);
+      let help = '';
+      await cli.parseAsync([...line.args], {}, (_error, _argv, output) => {
+        help = output;
+      });
+      if (help !== '') session.stdout.write(`${help}\n`);
+      return session.exitCode;
+    };
+    const isWatched =
+      isWatchable(line.words) && line.args.includes('--watch') && !line.args.includes('--help');
+    if (!isWatched) return run(surroundings);
+    const { watch } = await import('./watch.js');
+    return watch((given) => reported(given, () => run(given)), surroundings);
+  });
+}
+
+async function reported({ stderr }: Surroundings, work: () => Promise<number>): Promise<number> {
   try {
-    const { args, words } = commandLine(options.arguments);
-    const cli = commandTree(options.version, session, await loadCommands(words[0]));
-    let help = '';
-    await cli.parseAsync([...args], {}, (_error, _argv, output) => {
-      help = output;
-    });
-    if (help !== '') session.stdout.write(`${help}\n`);
-    return session.exitCode;
+    return await work();
   } catch (error) {
-    session.stderr.write(`taactl: ${printable(messageOf(error))}\n`);
+    stderr.write(`taactl: ${printable(messageOf(error))}\n`);
     return exitCodeOf(error);
   }
 }

@@ -31,7 +31,7 @@ import {
 } from './entry-options.js';
 import { submitOrder } from './orders.js';
 import { numbersIn } from './register-steps.js';
-import { command, flag, needed } from './options.js';
+import { command, flag, needed, withDryRun } from './options.js';
 import { usageError, type CliError } from './outcome.js';
 
 /** What an order has beside its fields, at most: the id of the cluster, for example. Bytes. */
@@ -176,7 +176,7 @@ export const importCommand = command(
   'import <list>',
   'open up to 100 entries from a list (CSV or YAML), all together or none',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional(
         'list',
         needed(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),

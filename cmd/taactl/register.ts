@@ -25,7 +25,7 @@ import {
 } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from './orders.js';
-import { command, flag, group, needed, optional, reason } from './options.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 import { usageError } from './outcome.js';
 import { drillDaysAt, entriesOf, entryNumbered, today, type KnownEntry } from './register-entries.js';
 import { importCommand } from './register-import.js';
@@ -70,10 +70,14 @@ const kinds = command(
           { title: 'kind', value: ({ kind }) => kind },
           { title: 'title', value: ({ en }) => en },
           { title: '名称', value: ({ ja }) => ja },
-          { title: 'one for each', value: ({ each }) => (each === 'authority' ? 'TAA' : each) },
-          { title: 'demands', value: ({ demands }) => demands.join(', ') || '-' },
-          { title: 'valid', value: ({ days }) => (days === null ? 'until closed' : `${days} d`) },
-          { title: 'criteria', value: ({ rows: criteria }) => criteria.join(', ') },
+          { title: 'one for each', detail: true, value: ({ each }) => (each === 'authority' ? 'TAA' : each) },
+          { title: 'demands', detail: true, value: ({ demands }) => demands.join(', ') || '-' },
+          {
+            title: 'valid',
+            detail: true,
+            value: ({ days }) => (days === null ? 'until closed' : `${days} d`),
+          },
+          { title: 'criteria', detail: true, value: ({ rows: criteria }) => criteria.join(', ') },
         ],
         rows,
       ),
@@ -149,11 +153,11 @@ const list = command(
             { title: 'no.', value: (entry) => String(entry.number), right: true },
             { title: 'kind', value: (entry) => entry.kind },
             { title: 'title', value: titleOf },
-            { title: 'site', value: ({ sites }) => sites.join(', ') || '-' },
-            { title: 'responsible', value: (entry) => responsibleFor(entry) ?? '-' },
+            { title: 'site', detail: true, value: ({ sites }) => sites.join(', ') || '-' },
+            { title: 'responsible', detail: true, value: (entry) => responsibleFor(entry) ?? '-' },
             { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
             { title: 'due', value: ({ due }) => day(due) },
-            { title: 'stage', value: ({ stage }) => stage },
+            { title: 'stage', detail: true, value: ({ stage }) => stage },
             { title: 'standing', value: (entry) => standingText(entry, drillDays) },
           ],
           sorted,
@@ -222,7 +226,7 @@ const open = command(
   'open <kind>',
   'open an entry: a document, an incident, an audit, a drill …',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('kind', needed('its kind (taactl register kinds)'))
       .option('title', needed('what it is called'))
       .options(entryOptions)
@@ -264,7 +268,7 @@ const change = command(
   'change <number>',
   'take an entry to another stage, or correct what is said of it; what is not named stays',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('number', number)
       .option('stage', optional('its new stage (taactl register kinds -o json)'))
       .option('title', optional('what it is called'))
@@ -312,7 +316,7 @@ const close = command(
   'close <number>',
   'close an entry: what was to be done is done, or another one took its place',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('number', number)
       .option('outcome', { choices: outcomes, default: outcomes[0], describe: 'how it ends' })
       .option('reason', reason),

@@ -5,7 +5,7 @@ import { equalBytes, hexOf } from '../../src/base/bytes.js';
 import { decodeReport } from '../../src/report/core/format.js';
 import { formatMonth, parseMonth, type Month } from '../../src/time/month.js';
 import { languages } from '../../src/authority/subscriber-details.js';
-import { command, group, needed, optional } from './options.js';
+import { command, group, needed, optional, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
@@ -215,7 +215,7 @@ const note = command(
   'note <month>',
   'add a special note to the reports on a month',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('month', month)
       .option('text', noteOption)
       .option('subscriber', optional('only for this subscriber; default: for all')),
@@ -225,7 +225,11 @@ const note = command(
 const correct = command(
   'correct <subscriber> <month>',
   'have a report made again with the next number, and say in it why',
-  (sub) => sub.positional('subscriber', subscriber).positional('month', month).option('text', noteOption),
+  (sub) =>
+    withDryRun(sub)
+      .positional('subscriber', subscriber)
+      .positional('month', month)
+      .option('text', noteOption),
   async (flags, session) => {
     const wanted = wantedIn(flags);
     await withReports(flags, session, (log) => recordWanted(log, wanted));

@@ -6,7 +6,7 @@ import { taiNs, type TaiNs } from '../../src/time/types.js';
 import type { Interruption__Output } from '../../src/wire/gen/taa/v1/Interruption.js';
 import { deviceNamed } from './devices.js';
 import { parseInstant, utc } from './durations.js';
-import { command, flag, group, optional, reason } from './options.js';
+import { command, flag, group, optional, reason, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { usageError } from './outcome.js';
 import { pageCommand } from './service-page.js';
@@ -49,7 +49,7 @@ const suspend = command(
   'suspend',
   'interrupt the service; subscribers are told at once',
   (sub) =>
-    withScope(sub)
+    withScope(withDryRun(sub))
       .option('from', optional('when it begins; policy show says how long before subscribers must know'))
       .option('until', optional('when the service goes on by itself'))
       .option('emergency', flag('at once and without notice; opens an incident'))
@@ -74,7 +74,7 @@ const terminate = command(
   'terminate',
   'end the service for good; subscribers are told at once',
   (sub) =>
-    withScope(sub).option('from', {
+    withScope(withDryRun(sub)).option('from', {
       ...optional('from when on; policy show says how much time subscribers need'),
       demandOption: true,
     }),
@@ -93,7 +93,7 @@ const resume = command(
   'resume <number>',
   'end an interruption, or call off one that has not begun',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('number', {
         type: 'number',
         demandOption: true,

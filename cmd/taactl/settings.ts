@@ -12,10 +12,18 @@ import type { Connection, Endpoint } from '../../src/operator/connection.js';
 import type { Credentials } from '../../src/operator/credentials.js';
 import { hostPortFault, parseHostPort } from '../../src/wire/host-port.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
-import { outputFormats, printDocument, type Json, type OutputFormat, type Sink } from './output.js';
+import { ANY_NODE, learnEndpoints } from './endpoints.js';
+import {
+  outputFormats,
+  printDocument,
+  printStreamed,
+  type Json,
+  type OutputFormat,
+  type Sink,
+} from './output.js';
 import { needed, optional } from './options.js';
 import { requireForSubscribers } from './subscriber-role.js';
-import { renderFields } from './table.js';
+import { renderFields, withinColumns } from './table.js';
 
 /** Positional argument of every command about one device. */
 export const deviceId = needed('name or id of the device, or the beginning of one, e.g. tsa-1');
@@ -32,6 +40,7 @@ export interface GlobalFlags {
   readonly context?: string | undefined;
   readonly config?: string | undefined;
   readonly output: OutputFormat;
+  readonly dryRun?: boolean | undefined;
 }
 
 /** What a process gives a command; tests give their own. */
@@ -47,6 +56,16 @@ export interface Surroundings {
 export interface Session extends Surroundings {
   /** A command that found something sets it; 0 otherwise. */
   exitCode: number;
+  readonly watching?: Watching;
+}
+
+/** What the runs of a command under --watch share. */
+export interface Watching {
+  readonly signal: AbortSignal;
+  /** Opening a key is slow by design. */
+  credentials?: Credentials;
+  /** The node that told them may be the one that is lost. */
+  learnt?: readonly Endpoint[];
 }
 
 const defaultOutput: OutputFormat = 'table';
@@ -55,7 +74,9 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
   return cli
     .option(
       'endpoints',
-      optional('nodes, as name=host:port,… of their administration listeners (subscribers: clients)'),
+      optional(
+        'administration listeners (subscribers: clients): host:port of one node, which names the others; or just these, as name=host:port,…',
+      ),
     )
     .option('ca', optional("PEM file with the cluster's root certificate"))
     .option('cert', optional('PEM file with your certificate; it names cluster and role'))
@@ -68,7 +89,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
       alias: 'o',
       choices: outputFormats,
       default: defaultOutput,
-      describe: 'table for reading; json and yaml have stable keys',
+      describe: 'table (100 columns) and wide for reading; json and yaml have stable keys',
     })
     .group(
       ['endpoints', 'ca', 'cert', 'key', 'passphrase-file', 'genesis', 'context', 'config'],
@@ -76,8 +97,22 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
     );
 }
 
-export const print = (session: Session, flags: GlobalFlags, value: Json, table: () => string): void =>
-  printDocument(session.stdout, flags.output, value, table);
+const COLUMNS = 100;
+
+function columnsFor({ environment }: Surroundings, { output }: GlobalFlags): number {
+  const asked = Number(environment['TAACTL_COLUMNS']);
+  if (output === 'wide') return Infinity;
+  return Number.isInteger(asked) && asked >= 40 ? asked : COLUMNS;
+}
+
+export function print(session: Session, flags: GlobalFlags, value: Json, table: () => string): void {
+  const { stdout, watching } = session;
+  const fitted = (): string => withinColumns(columnsFor(session, flags), table);
+  if (watching === undefined) printDocument(stdout, flags.output, value, fitted);
+  else if (flags.output === 'json' || flags.output === 'yaml')
+    printStreamed(stdout, flags.output, value, fitted);
+  else printDocument(stdout, flags.output, value, () => `${fitted()}\n`);
+}
 
 /** A document of single values, which a person reads as they are. */
 export const printFields = (
@@ -175,11 +210,11 @@ export function wholeNumber(name: string, value: number, min: number, max = Numb
   throw usageError(`${name} is a whole number ${range}`);
 }
 
-/** `name=host:port,name=host:port`. @throws CliError usage */
+/** `name=host:port,name=host:port`; an address alone is that of any node. @throws CliError usage */
 export function parseEndpoints(text: string): readonly Endpoint[] {
   const endpoints = text.split(',').map((part) => {
-    const [, node, address] = /^([a-z0-9][a-z0-9._-]*)=(.+)$/.exec(part.trim()) ?? [];
-    if (node === undefined || address === undefined || !isAddress(address)) {
+    const [, node = ANY_NODE, address] = /^(?:([a-z0-9][a-z0-9._-]*)=)?([^=]+)$/.exec(part.trim()) ?? [];
+    if (address === undefined || !isAddress(address)) {
       const fault = address === undefined ? null : hostPortFault(address);
       throw usageError(
         `--endpoints: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port'}, e.g. tokyo=192.0.2.1:7403`,
@@ -188,7 +223,7 @@ export function parseEndpoints(text: string): readonly Endpoint[] {
     return { node, address };
   });
   const names = endpoints.map(({ node }) => node);
-  const twice = names.find((name, i) => names.indexOf(name) !== i);
+  const twice = names.find((name, i) => name !== ANY_NODE && names.indexOf(name) !== i);
   if (twice !== undefined) throw usageError(`--endpoints names ${twice} twice`);
   return endpoints;
 }
@@ -240,18 +275,31 @@ export async function withConnection<T>(
   };
   const { notEncrypted, readCredentials } = await import('../../src/operator/credentials.js');
   const { Connection: Connecting } = await import('../../src/operator/connection.js');
-  const credentials = readCredentials(files);
+  const { watching } = session;
+  const credentials = watching?.credentials ?? readCredentials(files);
+  if (watching !== undefined) watching.credentials = credentials;
   const isOfSubscriber = credentials.identity.role === 'subscriber';
   if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
   const connect = (to: readonly Endpoint[]): Connection => {
     const cluster = credentials.identity.clusterId;
-    const connection = new Connecting({ cluster, endpoints: to, tls: credentials.tls, isOfSubscriber });
+    const connection = new Connecting({
+      cluster,
+      endpoints: to,
+      tls: credentials.tls,
+      isOfSubscriber,
+      isReadOnly: flags.dryRun === true,
+      signal: watching?.signal,
+    });
     opened.push(connection);
     return connection;
   };
-  const connection = connect(endpoints);
   try {
+    const learnt = endpoints.some(({ node }) => node === ANY_NODE)
+      ? await learnEndpoints(connect, endpoints, watching?.learnt)
+      : null;
+    if (watching !== undefined && learnt !== null) watching.learnt = learnt;
+    const connection = connect(learnt ?? endpoints);
     if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)
       throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
     return await work({ connection, credentials, only: (endpoint) => connect([endpoint]) });

@@ -124,12 +124,12 @@ export function statusTable(
       { title: 'node', value: ({ node }) => node },
       { title: 'site', value: column(({ site }) => site) },
       { title: 'role', value: column(({ role }) => word(role) ?? '') },
-      { title: 'term', value: column(({ term }) => term), right: true },
-      { title: 'applied', value: column(({ appliedIndex }) => appliedIndex), right: true },
-      { title: 'log size', value: column(({ logSize }) => logSize), right: true },
-      { title: 'published', value: column(({ publishedSize }) => publishedSize), right: true },
+      { title: 'term', detail: true, value: column(({ term }) => term), right: true },
+      { title: 'applied', detail: true, value: column(({ appliedIndex }) => appliedIndex), right: true },
+      { title: 'log size', detail: true, value: column(({ logSize }) => logSize), right: true },
+      { title: 'published', detail: true, value: column(({ publishedSize }) => publishedSize), right: true },
       { title: 'clock', value: column(({ clockState }) => word(clockState) ?? '') },
-      { title: 'sessions', value: column(({ sessions }) => sessions), right: true },
+      { title: 'sessions', detail: true, value: column(({ sessions }) => sessions), right: true },
       {
         title: 'state',
         value: (answer) =>

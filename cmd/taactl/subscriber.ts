@@ -13,7 +13,7 @@ import {
 } from '../../src/authority/subscriber-details.js';
 import type { Details } from '../../src/operator/ordering.js';
 import type { Subscriber__Output } from '../../src/wire/gen/taa/v1/Subscriber.js';
-import { command, flag, group, needed, optional, reason } from './options.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { print, wholeNumber, withConnection, type Connected } from './settings.js';
@@ -41,7 +41,7 @@ const set = command(
   'set <subscriber>',
   'order name, language and contacts of a subscriber; what is not given stays as it is',
   (sub) =>
-    sub
+    withDryRun(sub)
       .positional('subscriber', subscriberId)
       .option('name', optional('as it stands in messages and reports'))
       .option('language', { choices: languages, describe: 'of messages and reports' })
@@ -111,7 +111,7 @@ function requireContacts(contacts: readonly Contact[]): void {
 const erase = command(
   'erase <subscriber>',
   'erase the names and contacts that a subscriber had before, at every node and for ever',
-  (sub) => sub.positional('subscriber', subscriberId).option('reason', reason),
+  (sub) => withDryRun(sub).positional('subscriber', subscriberId).option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, {
       command: 'eraseSubscriber',

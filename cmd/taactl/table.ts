@@ -1,32 +1,84 @@
-/**
- * Tables for terminals: columns padded to equal width, two spaces between them. East Asian wide characters count as two
- * columns (Unicode TR #11, W and F), so that Japanese names keep the columns straight.
- */
+/** Tables for terminals: columns padded to equal width, two spaces between them. */
 
 import type { Json } from './output.js';
+import { beginningOf, fitted, GAP, leastWidth, linesOf } from './table-fit.js';
+import { widthOf } from './text-width.js';
+
+export { widthOf };
 
 export interface Column<Row> {
   readonly title: string;
   readonly value: (row: Row) => string;
   /** Numbers stand to the right. */
   readonly right?: boolean;
+  /** In the place of the value where the table is too wide. */
+  readonly short?: (row: Row) => string;
+  /** It is left out first where the table is too wide. */
+  readonly detail?: boolean;
+  /** Its end is left out there, so that a row stays one line. */
+  readonly cut?: boolean;
+}
+
+/** Of the tables that are being rendered. */
+let limit = Infinity;
+
+/** Every table that `render` makes has at most so many columns: whoever describes a table need not know where it goes. */
+export function withinColumns(columns: number, render: () => string): string {
+  const before = limit;
+  limit = columns;
+  try {
+    return render();
+  } finally {
+    limit = before;
+  }
 }
 
 export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string {
-  const cells = [
-    columns.map(({ title }) => title.toUpperCase()),
-    ...rows.map((row) => columns.map((column) => printable(column.value(row)))),
+  const fill = (column: Column<Row>, value = column.value) => ({
+    ...column,
+    cells: [column.title.toUpperCase(), ...rows.map((row) => printable(value(row)))],
+  });
+  const whole = columns.map((column) => fill(column));
+  const fits = whole.reduce((sum, { cells }) => sum + widest(cells) + GAP, -GAP) <= limit;
+  const filled = whole.map((column) =>
+    fits || column.short === undefined ? column : fill(column, column.short),
+  );
+  const widths = fitted(
+    filled.map(({ cells, detail }) => ({
+      width: widest(cells),
+      least: leastWidth(cells),
+      isDetail: detail === true,
+    })),
+    limit,
+  );
+  const shown = filled.flatMap((column, i) => (widths[i] == null ? [] : [{ ...column, width: widths[i] }]));
+  const lines = Array.from({ length: rows.length + 1 }, (_, row) => linesOfRow(shown, row)).flat();
+  const missing = [
+    ...filled.filter((_, i) => widths[i] === null).map(({ title }) => title),
+    ...shown.filter(({ cut, cells, width }) => cut && widest(cells) > width).map(() => 'whole lines'),
   ];
-  const widths = columns.map((_, i) => widest(cells.map((line) => line[i] ?? '')));
-  return cells
-    .map((line) =>
-      line
-        .map((cell, i) => pad(cell, widths[i] ?? 0, columns[i]?.right === true))
-        .join('  ')
-        .trimEnd(),
-    )
-    .map((line) => `${line}\n`)
-    .join('');
+  const hint =
+    missing.length === 0 || rows.length === 0 ? [] : linesOf(`(-o wide: ${missing.join(', ')})`, limit);
+  return [...lines, ...hint].map((line) => `${line}\n`).join('');
+}
+
+type Shown = Pick<Column<never>, 'right' | 'cut'> & {
+  readonly cells: readonly string[];
+  readonly width: number;
+};
+
+function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
+  const parts = columns.map(({ cells, width, cut }) => {
+    const cell = cells[row] ?? '';
+    if (widthOf(cell) <= width) return [cell];
+    return cut === true ? [`${beginningOf(cell, width - 1)}…`] : linesOf(cell, width);
+  });
+  return Array.from({ length: Math.max(...parts.map(({ length }) => length)) }, (_, line) =>
+    columns
+      .map(({ width, right }, i) => pad(parts[i]?.[line] ?? '', width, right === true))
+      .join(' '.repeat(GAP))
+      .trimEnd(),
+  );
 }
 
 /** Name and value, one a line. */
@@ -62,32 +114,4 @@ function pad(text: string, width: number, right: boolean): string {
 export function printable(text: string): string {
   // eslint-disable-next-line no-control-regex -- control characters are what is looked for
   return text.replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
-}
-
-const wide: readonly (readonly [number, number])[] = [
-  [0x1100, 0x115f],
-  [0x2e80, 0x303e],
-  [0x3041, 0x33ff],
-  [0x3400, 0x4dbf],
-  [0x4e00, 0x9fff],
-  [0xa000, 0xa4cf],
-  [0xac00, 0xd7a3],
-  [0xf900, 0xfaff],
-  [0xfe30, 0xfe6f],
-  [0xff00, 0xff60],
-  [0xffe0, 0xffe6],
-  [0x1f300, 0x1faff],
-  [0x20000, 0x3fffd],
-];
-const combining = /\p{Mn}|\p{Me}|\p{Cf}/u;
-
-/** Columns that a text takes in a terminal. */
-export function widthOf(text: string): number {
-  let width = 0;
-  for (const character of text) {
-    const point = character.codePointAt(0) ?? 0;
-    if (combining.test(character)) continue;
-    width += wide.some(([low, high]) => point >= low && point <= high) ? 2 : 1;
-  }
-  return width;
 }

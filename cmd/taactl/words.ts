@@ -16,7 +16,7 @@ export const plurals: Readonly<Record<string, string>> = {
 
 export interface CommandLine {
   readonly args: readonly string[];
-  /** The first two arguments that are neither options nor their values. */
+  /** The first three arguments that are neither options nor their values. */
   readonly words: readonly string[];
 }
 
@@ -28,7 +28,7 @@ const takesValue = (arg: string): boolean => /^(-o|--[^=]+)$/.test(arg) && !swit
 export function commandLine(given: readonly string[]): CommandLine {
   const args = [...given];
   const places = () =>
-    args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 2);
+    args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 3);
   const [first, second] = places();
   if (first === undefined) return { args, words: [] };
   const word = args[first] ?? '';

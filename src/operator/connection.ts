@@ -9,6 +9,7 @@ import {
   status,
   type CallOptions,
   type ChannelCredentials,
+  type ClientUnaryCall,
   type ServiceError,
 } from '@grpc/grpc-js';
 import { channelOptions, clientCredentials, type TlsMaterial } from '../pki/tls.js';
@@ -22,7 +23,7 @@ const CALL_DEADLINE_MS = 5_000;
 const SUBSCRIBER_DEADLINE_MS = 20_000;
 
 export interface Endpoint {
-  /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. */
+  /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. Empty: any node of the cluster. */
   readonly node: string;
   /** host:port of the administration listener; for the people of a subscriber, of the clients listener. */
   readonly address: string;
@@ -34,6 +35,10 @@ export interface ConnectionOptions {
   readonly tls: TlsMaterial;
   /** The certificate is of the role `subscriber`. */
   readonly isOfSubscriber?: boolean;
+  /** For a dry run: calls that would change something are not made. */
+  readonly isReadOnly?: boolean;
+  /** Cancels the calls that wait for their answer, and all later ones. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Without the index signature that gRPC gives every service. */
@@ -52,7 +57,9 @@ type Unary<M extends Method> = (
   metadata: Metadata,
   options: CallOptions,
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
-) => unknown;
+) => ClientUnaryCall;
+
+const changing: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership'];
 
 interface Node {
   readonly endpoint: Endpoint;
@@ -66,16 +73,21 @@ interface Node {
 export class Connection {
   readonly cluster: string;
   readonly isOfSubscriber: boolean;
+  readonly isReadOnly: boolean;
   readonly nodes: readonly Node[];
+  readonly #signal: AbortSignal | undefined;
   #turn: readonly Node[];
 
   constructor(options: ConnectionOptions) {
     this.cluster = options.cluster;
     this.isOfSubscriber = options.isOfSubscriber ?? false;
+    this.isReadOnly = options.isReadOnly ?? false;
+    this.#signal = options.signal;
     this.nodes = options.endpoints.map((endpoint) => {
-      const server = { clusterId: options.cluster, role: 'node' as const, name: endpoint.node };
+      const anyNode = { clusterId: options.cluster, role: 'node' as const };
+      const server = endpoint.node === '' ? anyNode : { ...anyNode, name: endpoint.node };
       const credentials: ChannelCredentials = clientCredentials(options.tls, server);
-      const channel = channelOptions(server);
+      const channel = channelOptions({ name: 'node', ...server });
       const open = <Name extends keyof Clients>(name: Name) =>
         openClient(name, endpoint.address, credentials, channel);
       return {
@@ -103,10 +115,11 @@ export class Connection {
     request: Request<M>,
     deadlineMs: number = this.isOfSubscriber ? SUBSCRIBER_DEADLINE_MS : CALL_DEADLINE_MS,
   ): Promise<{ readonly value: Answer<M>; readonly node: string }> {
+    if (this.isReadOnly && changing.includes(method)) throw new Error(`a dry run does not call ${method}`);
     let told = new RpcError('UNREACHABLE', 'no endpoint was given');
     for (const node of this.inTurn()) {
       try {
-        const value = await unary(node, method, request, deadlineMs);
+        const value = await unary(node, method, request, deadlineMs, this.#signal);
         // It is asked first from now on: after a lost one, every page of a log would wait for the deadline.
         this.#turn = [node, ...this.#turn.filter((other) => other !== node)];
         return { value, node: node.endpoint.node };
@@ -134,7 +147,10 @@ export class Connection {
     return Promise.all(
       this.nodes.map(async (node) => {
         try {
-          return { node: node.endpoint.node, value: await unary(node, method, request, deadlineMs) };
+          return {
+            node: node.endpoint.node,
+            value: await unary(node, method, request, deadlineMs, this.#signal),
+          };
         } catch (error) {
           return { node: node.endpoint.node, error: RpcError.from(error) };
         }
@@ -176,16 +192,27 @@ function unary<M extends Method>(
   method: M,
   request: Request<M>,
   deadlineMs: number,
+  signal: AbortSignal | undefined,
 ): Promise<Answer<M>> {
+  if (signal?.aborted === true) return Promise.reject(new RpcError('CANCELLED'));
   const client = (own ?? [admin, log]).find((each) => method in each) as Record<M, Unary<M>> | undefined;
   if (client === undefined)
     return Promise.reject(new RpcError('ROLE_NOT_ALLOWED', `${method} is not for this role`));
   return new Promise((resolve, reject) => {
-    client[method](request, new Metadata(), { deadline: Date.now() + deadlineMs }, (error, value) => {
-      const failed = error === null ? null : RpcError.from(error);
-      if (failed === null) resolve(value as Answer<M>);
-      else reject(own !== null && failed.reason === 'METHOD_UNKNOWN' ? notForSubscribers(endpoint) : failed);
-    });
+    const cancel = (): void => call.cancel();
+    const call = client[method](
+      request,
+      new Metadata(),
+      { deadline: Date.now() + deadlineMs },
+      (error, value) => {
+        signal?.removeEventListener('abort', cancel);
+        const failed = error === null ? null : RpcError.from(error);
+        if (failed === null) resolve(value as Answer<M>);
+        else
+          reject(own !== null && failed.reason === 'METHOD_UNKNOWN' ? notForSubscribers(endpoint) : failed);
+      },
+    );
+    signal?.addEventListener('abort', cancel);
   });
 }
 

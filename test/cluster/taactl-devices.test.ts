@@ -172,8 +172,10 @@ test.serial(
     t.deepEqual((await asAdmin('policy', 'show', '-o', 'json')).json(), {
       ...before,
       version: '2',
-      audit: { ...(before['audit'] as object), maxDelayNs: '90000000' },
+      versionNumber: 2,
+      audit: { ...(before['audit'] as object), maxDelayNs: '90000000', maxDelaySeconds: 0.09 },
       taaAlarmNs: '9000000',
+      taaAlarmSeconds: 0.009,
     });
     t.regex((await asAdmin('policy', 'show')).out, /^alarm of a clock +±9 ms$/m);
 

@@ -61,12 +61,13 @@ function parse(args: readonly string[]): string | null {
     ...{ stdout: stream, stderr: stream, environment: {}, exitCode: 0 },
     interrupted: () => new AbortController().signal,
   };
+  const line = commandLine(args);
   // After everything was validated, and before the command itself.
-  const cli = commandTree('0.0.0-test', session, commands).middleware(() => {
+  const cli = commandTree('0.0.0-test', session, commands, line.words).middleware(() => {
     throw new Understood();
   }, false);
   try {
-    void cli.parse([...commandLine(args).args], {}, () => undefined);
+    void cli.parse([...line.args], {}, () => undefined);
     return null;
   } catch (error) {
     return error instanceof Understood ? null : (error as Error).message;

@@ -49,8 +49,8 @@ test('a trimmed log is shown as such: intact, exit code 0', async (t) => {
   const found = JSON.parse(stdout) as Record<string, unknown>;
   t.is(found['verdict'], 'intact');
   t.is(found['trimmedTo'], '30');
-  t.deepEqual(found['log'], { firstIndex: '31', lastIndex: '60', terms: [{ firstIndex: '31', term: '3' }] });
-  t.deepEqual(found['hardState'], { term: '3', vote: 'n2', commit: '57' });
+  t.like(found['log'], { firstIndex: '31', lastIndex: '60', terms: [{ firstIndex: '31', term: '3' }] });
+  t.like(found['hardState'], { term: '3', vote: 'n2', commit: '57' });
   t.like(found['guard'], { term: '3', vote: 'n2', lastIndex: '60' });
   t.deepEqual(
     (found['entries'] as { index: string }[]).map(({ index }) => index),

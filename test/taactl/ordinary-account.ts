@@ -12,7 +12,7 @@ export function asOrdinary(...args: readonly string[]): Ran {
   const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
     ...account,
     encoding: 'utf8',
-    env: { PATH: process.env['PATH'], HOME: '/nonexistent' },
+    env: { PATH: process.env['PATH'], HOME: '/nonexistent', TAACTL_COLUMNS: '1000' },
   });
   return {
     code: status ?? -1,

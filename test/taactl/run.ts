@@ -23,8 +23,8 @@ export async function taactl(
     {
       stdout: { write: (text) => (out += text) },
       stderr: { write: (text) => (err += text) },
-      // Nobody's own context file plays a part.
-      environment: { HOME: '/nonexistent', ...environment },
+      // Nobody's own context file plays a part, and no text is broken across lines unless a test asks for it.
+      environment: { HOME: '/nonexistent', TAACTL_COLUMNS: '1000', ...environment },
       interrupted: () => interrupted,
     },
   );

@@ -1,0 +1,42 @@
+/**
+ * 64-bit integers are decimal strings, because a reader of JSON would round them. Beside each stands a number to compare and to
+ * calculate with: `limitSeconds` beside `limitNs`, `termNumber` beside `term`. The key decides: a subscriber may be called 123.
+ */
+
+import type { Json } from './output.js';
+
+const counts = new Set([
+  ...['leaf', 'index', 'size', 'term', 'epoch', 'sequence', 'version', 'order', 'notice', 'entry', 'number'],
+  ...['sessions', 'lag', 'accepted', 'rejected', 'answered', 'unanswered', 'missed', 'count', 'waiting'],
+  ...[
+    'records',
+    'certificates',
+    'checkpoints',
+    'devices',
+    'opened',
+    'changed',
+    'replayedAfter',
+    'replayedTo',
+  ],
+]);
+const countEndings = /(Index|Size|Leaf|Term|Sequence|Version|Order|Samples|Rounds|Left|Ppb|PosixS|Seconds)$/;
+
+/** Null stays null, so that a key does not come and go with its value. */
+function beside(key: string, value: Json): readonly (readonly [string, Json])[] {
+  const isNs = key.endsWith('Ns');
+  if (isNs && value === null) return [[key.replace(/Ns$/, 'Seconds'), null]];
+  if (typeof value !== 'string' || !/^-?\d{1,20}$/.test(value)) return [];
+  if (isNs) return [[key.replace(/Ns$/, 'Seconds'), Number(`${value}e-9`)]];
+  return counts.has(key) || countEndings.test(key) ? [[`${key}Number`, Number(value)]] : [];
+}
+
+export function withPlainNumbers(value: Json): Json {
+  if (Array.isArray(value)) return value.map(withPlainNumbers);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => [
+      [key, withPlainNumbers(item)],
+      ...beside(key, item).filter(([added]) => !Object.hasOwn(value, added)),
+    ]),
+  );
+}

@@ -1,0 +1,73 @@
+/**
+ * How a table that is too wide is made to fit: details are left out, then long texts go on in further lines, and only then other
+ * columns are left out.
+ */
+
+import { widthOf } from './text-width.js';
+
+export interface Measured {
+  /** Of its widest cell. */
+  readonly width: number;
+  /** It is never made narrower. */
+  readonly least: number;
+  readonly isDetail: boolean;
+}
+
+export const GAP = 2;
+/** Times and ids stay whole; a longer word is broken. */
+const LONGEST_WORD = 32;
+/** A narrower column would be a word a line. */
+const NARROWEST = 24;
+
+export const leastWidth = (cells: readonly string[]): number =>
+  cells.reduce(
+    (least, cell) =>
+      cell.split(' ').reduce((most, word) => Math.max(most, Math.min(LONGEST_WORD, widthOf(word))), least),
+    NARROWEST,
+  );
+
+/** @returns the width of each column; null for one that is left out */
+export function fitted(columns: readonly Measured[], limit: number): readonly (number | null)[] {
+  const kept = columns.map((column) => ({ ...column, least: Math.min(column.least, column.width) }));
+  const all = [...kept];
+  const total = (of: 'width' | 'least'): number => kept.reduce((sum, each) => sum + each[of] + GAP, -GAP);
+  while (total('width') > limit && kept.some(({ isDetail }) => isDetail))
+    kept.splice(
+      kept.findLastIndex(({ isDetail }) => isDetail),
+      1,
+    );
+  // The first column says what a row is about, and the last one often what is wrong with it.
+  while (total('least') > limit && kept.length > 2) kept.splice(-2, 1);
+  for (const column of kept) column.width = Math.min(column.width, Math.max(limit, column.least));
+  while (total('width') > limit) {
+    const [widest] = kept.filter(({ width, least }) => width > least).sort((a, b) => b.width - a.width);
+    if (widest === undefined) break;
+    widest.width -= 1;
+  }
+  return all.map((column) => (kept.includes(column) ? column.width : null));
+}
+
+/** The longest beginning that fits. */
+export function beginningOf(text: string, width: number): string {
+  let end = 0;
+  let taken = 0;
+  for (const character of text) {
+    taken += widthOf(character);
+    if (taken > width) break;
+    end += character.length;
+  }
+  return text.slice(0, end);
+}
+
+/** Broken at spaces, and anywhere in a text without them, as Japanese is. @param width at least 2 */
+export function linesOf(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  for (let rest = text; ;) {
+    const most = beginningOf(rest, width);
+    if (most === rest) return [...lines, rest];
+    const space = rest.lastIndexOf(' ', most.length);
+    const line = space > 0 ? rest.slice(0, space) : most;
+    lines.push(line);
+    rest = rest.slice(line.length).trimStart();
+  }
+}
