@@ -2,6 +2,7 @@
 /** The operator's and auditor's program: `taactl --help`. */
 
 import { packageVersion } from '../src/host/version.js';
+import type * as Program from './taactl/program.js';
 
 const interruption = new AbortController();
 let isOutputLost = false;
@@ -21,7 +22,9 @@ async function run(args: readonly string[], version: string): Promise<number> {
     process.stdout.write(`${version}\n`);
     return 0;
   }
-  const { runTaactl } = await import('./taactl/program.js');
+  // The same program in fewer files, made by scripts/join-taactl.js.
+  const joined = new URL('taactl-joined/program.js', import.meta.url);
+  const { runTaactl } = (await import(joined.href)) as typeof Program;
   return runTaactl(
     { arguments: args, version },
     {
