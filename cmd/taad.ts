@@ -15,6 +15,7 @@ import { collectorFlags } from '../src/host/collector.js';
 import { readConfig } from '../src/host/config.js';
 import type { Daemon } from '../src/host/daemon.js';
 import { operatorMessage, stackOf, startFailure } from '../src/host/failure.js';
+import { journalLine, leadsToJournald, type JournalEntry } from '../src/host/journal.js';
 import { LastEnd } from '../src/host/last-end.js';
 import { preferThisSession } from '../src/host/processor-share.js';
 import { packageVersion } from '../src/host/version.js';
@@ -26,9 +27,11 @@ const version = packageVersion();
 // The collector of the log may be gone, or its disk full. That must not end a node; later lines are written again.
 process.stdout.on('error', () => undefined);
 
-/** One JSON object a line: what a log collector and a person both read. */
-function log(entry: Readonly<Record<string, unknown>>): void {
-  process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...entry })}\n`);
+const isJournald = leadsToJournald(1, process.env['JOURNAL_STREAM']);
+let node: string | null = null;
+
+function log(entry: JournalEntry): void {
+  process.stdout.write(journalLine(new Date(), entry, { node, isJournald }));
 }
 
 let ending = false;
@@ -55,6 +58,7 @@ function hasTerminal(): boolean {
 
 async function run(file: string): Promise<void> {
   const config = readConfig(file);
+  node = config.node;
   for (const flag of collectorFlags(process.versions.node)) setFlagsFromString(flag);
   preferThisSession();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
@@ -126,6 +130,7 @@ taad recover --config FILE --recovery FILE    go on alone by the signed recovery
 taad move-ledger --config FILE                move the ledger of a stopped node to the engine in its configuration, or to LevelDB
 taad lab [--once] [--dir DIR]                 a laboratory: three nodes on this machine, a reference clock and two TSAs
 taad build-rocksdb                            compile RocksDB for this version of Node.js
+taad completion bash|zsh                      a script for your shell that completes these commands
 taad --help | --version
 `;
 
@@ -137,6 +142,7 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
   },
   backup: async (args) => (await import('./backup.js')).backupCommand(args),
   restore: async (args) => (await import('./backup.js')).restoreCommand(args),
+  completion: async (args) => (await import('./taad-completion.js')).printCompletion(args, USAGE),
   'build-rocksdb': (args) => {
     const program = join(findPackageRoot(), 'scripts', 'build-rocksdb.js');
     const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
@@ -162,7 +168,7 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  const isHelp = ['backup', 'restore'].includes(first) && rest.includes('--help');
+  const isHelp = ['backup', 'restore', 'completion'].includes(first) && rest.includes('--help');
   const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
   // Connections and timers of a laboratory may be left over.
   if (tool !== undefined) process.exit(await tool(rest));

@@ -276,6 +276,10 @@ export const clockMetrics: Pulled<WithClock> = {
     'Days until the leap-seconds.list of this node expires. Install a new one below 60.',
     ({ clock }) => clock.leapTableDaysLeft,
   ],
+  taa_clock_leap_table_left_seconds: [
+    'Time until the leap-seconds.list of this node expires, counted in whole days.',
+    ({ clock }) => clock.leapTableDaysLeft * 86_400,
+  ],
   taa_clock_leap_table_approved: [
     '1 if the leap-seconds.list of this node is the approved one; otherwise it does not issue.',
     ({ clock }) => flag(clock.leapTableApproved),

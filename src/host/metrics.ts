@@ -101,6 +101,12 @@ const pulled: Pulled<MetricsSnapshot> = {
       certificates.map(({ certificate, daysLeft }) => [{ certificate }, daysLeft] as const),
     ['certificate'],
   ],
+  taa_node_certificate_left_seconds: [
+    'Time until this certificate of the node (tls or issuing) expires, counted in whole days.',
+    ({ certificates }) =>
+      certificates.map(({ certificate, daysLeft }) => [{ certificate }, daysLeft * 86_400] as const),
+    ['certificate'],
+  ],
   taa_storage_data_directory_free_bytes: [
     'Free space for the data directory. The ledger only grows; a node that cannot write stops.',
     ({ space }) => (space === null ? [] : [[{}, space.free]]),

@@ -82,7 +82,8 @@ export class ServingWatch {
         else this.#failingSince ??= this.#now();
       });
     }
-    this.#tell(this.impairment);
+    // Without a leader nothing arrives either.
+    if (leader !== null) this.#tell(this.impairment);
   }
 
   close(): void {

@@ -15,6 +15,7 @@ import { parseHostPort } from '../wire/host-port.js';
 import { MalformedMessage } from '../wire/malformed.js';
 import type { SubscribeRequest__Output } from '../wire/gen/taa/v1/SubscribeRequest.js';
 import { encodePeerMessage } from '../wire/peer-message.js';
+import { ADMINISTRATION_KEY, canBeAnnounced } from './announced-address.js';
 import type { Caller } from './doors.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { inMemory, MemberCertificates, type KnownCertificates } from './member-certificates.js';
@@ -50,6 +51,8 @@ export interface PeerNetworkOptions {
   /** The other nodes in this node's configuration. */
   readonly peers: readonly PeerAddress[];
   readonly tls: TlsMaterial;
+  /** host:port of this node's administration listener, which the peers pass on to people who ask. */
+  readonly administration?: string;
   /** Default: forgotten with this process. */
   readonly knownCertificates?: KnownCertificates;
   readonly timing?: SubscriptionTiming;
@@ -87,6 +90,8 @@ export interface PeerTransport extends PeerNetwork {
   /** Ends all streams, and stops dialling. */
   close(): void;
   statistics(): readonly PeerLaneStatistics[];
+  /** host:port at which people reach a peer, as it said last; null if it has not since this process began. */
+  administrationOf(peer: string): string | null;
 }
 
 const lanes: readonly PeerLane[] = ['control', 'append', 'bulk'];
@@ -103,6 +108,7 @@ class GrpcPeerNetwork implements PeerTransport {
   #tls: TlsMaterial;
   /** By host and port. */
   readonly #locations = new Map<string, PeerLocation>();
+  readonly #administration = new Map<string, string | null>();
   #deliver: (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void = () => undefined;
   #peerLost: (peer: string) => void = () => undefined;
   #refused: (peer: string, reason: string) => void = () => undefined;
@@ -205,6 +211,8 @@ class GrpcPeerNetwork implements PeerTransport {
     link.sendOn(call, incarnation);
     const metadata = new Metadata();
     metadata.set(INCARNATION_KEY, Buffer.from(this.#options.incarnation));
+    const { administration = '' } = this.#options;
+    if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
     call.sendMetadata(metadata);
     link.subscription?.hurry();
     this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
@@ -241,6 +249,10 @@ class GrpcPeerNetwork implements PeerTransport {
 
   statistics(): readonly PeerLaneStatistics[] {
     return [...this.#links.values()].map(({ statistics }) => statistics);
+  }
+
+  administrationOf(peer: string): string | null {
+    return this.#administration.get(peer) ?? null;
   }
 
   #link(peer: string, lane: PeerLane): PeerLink {
@@ -287,7 +299,10 @@ class GrpcPeerNetwork implements PeerTransport {
         received(bytes);
         this.#deliver(peer.node, kind, bytes);
       },
-      onOpen: () => onEvent?.({ kind: 'opened', peer: peer.node, lane }),
+      onOpen: (administration) => {
+        this.#administration.set(peer.node, administration);
+        onEvent?.({ kind: 'opened', peer: peer.node, lane });
+      },
       onLost: (error, wasOpen) => {
         onEvent?.({ kind: 'lost', peer: peer.node, lane, wasOpen, error });
         if (lane === 'control' && wasOpen) this.#peerLost(peer.node);

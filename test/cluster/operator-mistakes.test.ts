@@ -145,7 +145,11 @@ function notStarted(t: ExecutionContext, { status, stdout, stderr }: Refusal): s
   t.is(stderr, '');
   const entries = stdout.trimEnd().split('\n');
   const last = entries.map((line) => JSON.parse(line) as Record<string, string>).at(-1);
-  t.deepEqual(Object.keys(last ?? {}), ['at', 'severity', 'code', 'message'], 'no stack trace');
+  t.deepEqual(
+    Object.keys(last ?? {}),
+    ['at', 'severity', 'code', 'message', 'level', 'node'],
+    'no stack trace',
+  );
   t.is(last?.['severity'], 'alarm');
   t.regex(last?.['code'] ?? '', /^[A-Z]+(_[A-Z]+)+$/);
   return `${last?.['code'] ?? ''}: ${last?.['message'] ?? ''}`;

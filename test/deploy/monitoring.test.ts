@@ -143,4 +143,6 @@ promtoolTest(`promtool finds nothing wrong with names and texts of the metrics${
   // Names stay as they were published, also these two, which count days.
   const complaints = output.split('\n').filter((line) => !/^$|^taa_\w+_left_days /.test(line));
   t.deepEqual(complaints, []);
+  for (const [, name] of text.matchAll(/^# TYPE (taa_\w+)_days /gm))
+    t.true(text.includes(`# TYPE ${name}_seconds `), `${name} is not there in the base unit`);
 });
