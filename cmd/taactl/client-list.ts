@@ -8,6 +8,7 @@ import { sha256 } from '../../src/base/crypto.js';
 import { readUnitCertificate } from '../../src/verify/time-stamp-token.js';
 import { fingerprintOf, jsonOf, word } from './answers.js';
 import { unitsOf } from './client-units.js';
+import { nameOf } from '../../src/operator/device-name.js';
 import { deviceNamed } from './devices.js';
 import { formatNs, formatSpan } from './durations.js';
 import { subjectOf } from './moment-text.js';
@@ -55,11 +56,11 @@ export const listCommand = command(
         renderTable<ListedClient>(
           [
             { title: 'device', value: (row) => row.device },
-            { title: 'subscriber', value: (row) => row.subscriber },
-            { title: 'identity', value: (row) => row.identity },
+            { title: 'subscriber', detail: true, value: (row) => row.subscriber },
+            { title: 'identity', value: (row) => row.identity, short: nameOf },
             { title: 'state', value: stateOf },
-            { title: 'connected to', value: connectedTo },
-            { title: 'audits', value: (row) => row.lastSequence, right: true },
+            { title: 'connected to', detail: true, value: connectedTo },
+            { title: 'audits', detail: true, value: (row) => row.lastSequence, right: true },
             { title: 'last verdict', value: (row) => word(row.lastVerdict) ?? '-' },
             { title: 'TSA - UTC(NICT)', value: lastInterval },
           ],

@@ -18,7 +18,11 @@ const raftRoles = {
 /** What the host knows beside the core. */
 type HostStatus = Pick<StatusMessage, 'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings'>;
 
-export function nodeStatus(core: NodeCore, host: HostStatus): StatusMessage {
+export function nodeStatus(
+  core: NodeCore,
+  host: HostStatus,
+  administrationOf: (peer: string) => string | null,
+): StatusMessage {
   const raft = core.raft.status();
   const { genesis, node, version, environment } = core.options;
   const view = core.authority.membership();
@@ -50,7 +54,7 @@ export function nodeStatus(core: NodeCore, host: HostStatus): StatusMessage {
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,
-    nodes: memberStatuses(core, raft),
+    nodes: memberStatuses(core, raft, administrationOf),
     sessions: String(core.sessionCount),
   };
 }
@@ -67,7 +71,11 @@ const isUp = (raft: RaftStatus, id: string): boolean =>
   id === raft.id ||
   raft.peers.some((peer) => peer.id === id && peer.recentlyActive && !peer.regressed);
 
-function memberStatuses(core: NodeCore, raft: RaftStatus): StatusMessage['nodes'] {
+function memberStatuses(
+  core: NodeCore,
+  raft: RaftStatus,
+  administrationOf: (peer: string) => string | null,
+): StatusMessage['nodes'] {
   const view = core.authority.membership();
   return knownMembers(view).map(({ id, site, kind, address }) => {
     const own = { match: raft.lastIndex, recentlyActive: true, standing: raft.standing, regressed: false };
@@ -78,7 +86,7 @@ function memberStatuses(core: NodeCore, raft: RaftStatus): StatusMessage['nodes'
       site,
       kind,
       address,
-      administration: '',
+      administration: administrationOf(id) ?? '',
       inForce: view.current.members.some((member) => member.id === id),
       matchIndex: String(seen?.match ?? 0),
       recentlyActive: seen?.recentlyActive ?? false,

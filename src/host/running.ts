@@ -20,6 +20,7 @@ import { CredentialsRenewal } from './credentials-renewal.js';
 import { countDevices } from './device-counts.js';
 import { DiskWatch, diskSpace } from './disk-space.js';
 import { ServedNode } from './served-node.js';
+import { LeaderWatch } from './leader-watch.js';
 import { LeapList } from './leap-list.js';
 import { coreSnapshot } from './metrics.js';
 import { MonthlyReports } from './monthly-reports.js';
@@ -45,10 +46,17 @@ export interface Daemon {
 
 export async function runOn(ground: Ground, options: WorldOptions, alarms: AlarmAges): Promise<Daemon> {
   const world = await openWorld(options, ground);
-  const core = coreIn(world, options);
+  let leaders: LeaderWatch | null = null;
+  const core = coreIn(world, options, () => leaders?.look());
   await new Promise<void>((resolve) => core.start(resolve));
+  leaders = new LeaderWatch({ status: () => participantOf(core)?.status() ?? null, notifier: alarms });
+  leaders.look();
   return serve(options, core, world, alarms);
 }
+
+/** Null while the node takes no part in consensus. */
+const participantOf = (core: NodeCore): NodeCore['raft'] | null =>
+  core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason)) ? null : core.raft;
 
 async function serve(
   options: WorldOptions,
@@ -84,10 +92,7 @@ async function serve(
     notifier,
   );
   const serving = new ServingWatch({
-    raft: () =>
-      core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason))
-        ? null
-        : core.raft,
+    raft: () => participantOf(core),
     isCatchingUp: () => core.impairments().includes('CATCHING_UP'),
     peers: () => world.network.statistics(),
     port: config.listen.peers.port,
@@ -108,6 +113,7 @@ async function serve(
     certificateEnds: ends,
     disk,
     peers: world.peerWatch,
+    administrationOf: (peer) => world.network.administrationOf(peer),
     clocks: records,
     notices: post,
     serving,

@@ -44,6 +44,7 @@ export interface ServedNodeOptions {
   readonly certificateEnds: () => readonly CertificateEnd[];
   readonly disk: DiskWatch;
   readonly peers: Pick<PeerWatch, 'warnings'>;
+  readonly administrationOf: (peer: string) => string | null;
   /** What an operator should know of this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[] };
   readonly notices: { readonly warnings: readonly string[] };
@@ -246,20 +247,24 @@ export class ServedNode {
 
   #nodeStatus(): StatusMessage {
     const { storageEngine, certificateEnds, disk, peers, clocks, notices } = this.#options;
-    return nodeStatus(this.#core, {
-      impairments: [...this.impairments()],
-      impairmentDetails: [...this.impairmentDetails()],
-      storageEngine,
-      warnings: [
-        ...suspicions(this.#core.raft.status()),
-        ...endWarnings(certificateEnds()),
-        ...disk.warnings,
-        ...peers.warnings,
-        ...clocks.warnings,
-        ...notices.warnings,
-        ...this.#register.warnings,
-      ],
-    });
+    return nodeStatus(
+      this.#core,
+      {
+        impairments: [...this.impairments()],
+        impairmentDetails: [...this.impairmentDetails()],
+        storageEngine,
+        warnings: [
+          ...suspicions(this.#core.raft.status()),
+          ...endWarnings(certificateEnds()),
+          ...disk.warnings,
+          ...peers.warnings,
+          ...clocks.warnings,
+          ...notices.warnings,
+          ...this.#register.warnings,
+        ],
+      },
+      this.#options.administrationOf,
+    );
   }
 }
 

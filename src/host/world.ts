@@ -9,6 +9,7 @@ import { durNs, NS_PER_S } from '../time/types.js';
 import { createPeerNetwork } from '../rpc/peers.js';
 import { DocumentFiles } from '../store/index.js';
 import { nodeVerifier } from '../base/crypto.js';
+import { addressText } from '../wire/host-port.js';
 import { NodeCore, type NodeCoreOptions } from '../node/node.js';
 import type { Environment } from '../node/environment.js';
 import { connectClockPeers } from './clock-peers.js';
@@ -43,6 +44,7 @@ export async function openWorld({ config, notifier }: WorldOptions, ground: Grou
     incarnation: store.identity.incarnation,
     peers: config.peers.map(({ node, address }) => ({ node, ...address })),
     tls,
+    administration: addressText(config.listen.administration),
     knownCertificates,
     onEvent: (event) => peerWatch.happened(event),
   });
@@ -64,7 +66,7 @@ export async function openWorld({ config, notifier }: WorldOptions, ground: Grou
 
 export type World = Awaited<ReturnType<typeof openWorld>>;
 
-export function coreIn(world: World, options: WorldOptions): NodeCore {
+export function coreIn(world: World, options: WorldOptions, roleChanged: () => void): NodeCore {
   const { config, notifier } = options;
   const { store, spool, clock, keys, issuingKeys } = world;
   const environment: Environment = {
@@ -105,7 +107,7 @@ export function coreIn(world: World, options: WorldOptions): NodeCore {
     observer: world.metrics,
     notices: { leapTable: () => world.usedLeapList(), contact: config.notices.contact },
     ...upkeepOptions(config.upkeep),
-    hooks: { fatal: options.fatal, removed: options.removed },
+    hooks: { fatal: options.fatal, removed: options.removed, role: roleChanged },
   });
 }
 

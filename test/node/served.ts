@@ -25,6 +25,7 @@ export function doorsOf({ core }: SmallNode): NodeDoors {
     certificateEnds: () => [],
     disk,
     peers: { warnings: [] },
+    administrationOf: () => null,
     clocks: { warnings: [] },
     notices: { warnings: [] },
     serving: { impairment: null },
