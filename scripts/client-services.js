@@ -1,25 +1,30 @@
-// The services of a parsed schema, as a client of grpc-js needs them; part of the joined taactl. The loader of gRPC would also make
-// the descriptors of all messages, which only a server with reflection reads, and which take a tenth of a second.
+// Part of the joined taactl: services as a client of grpc-js needs them. A message is set up when it is first sent or received. The
+// loader of gRPC would set up all of them, and their descriptors, too, which only a server with reflection reads.
 
-/** @returns the definitions by the full names of the services */
-export function servicesOf(namespace, conversion) {
-  if (namespace.methodsArray === undefined)
-    return Object.assign({}, ...(namespace.nestedArray ?? []).map((inner) => servicesOf(inner, conversion)));
-  const service = namespace.fullName.slice(1);
-  const writer = (type) => (value) => type.encode(type.fromObject(value)).finish();
-  const reader = (type) => (bytes) => type.toObject(type.decode(bytes), conversion);
-  const methods = namespace.methodsArray.map((method) => {
-    const { resolvedRequestType: request, resolvedResponseType: response } = method.resolve();
-    const definition = {
-      path: `/${service}/${method.name}`,
-      requestStream: method.requestStream === true,
-      responseStream: method.responseStream === true,
-      requestSerialize: writer(request),
-      requestDeserialize: reader(request),
-      responseSerialize: writer(response),
-      responseDeserialize: reader(response),
+/**
+ * @param services methods by service; each of their messages is its full name and, as JSON, the part of the schema that it needs
+ * @param Root of protobufjs
+ */
+export function servicesOf(services, Root, conversion) {
+  const codecOf = ([name, schema]) => {
+    let known;
+    const type = () => (known ??= Root.fromJSON(JSON.parse(schema)).lookupType(name));
+    return {
+      write: (value) => type().encode(type().fromObject(value)).finish(),
+      read: (bytes) => type().toObject(type().decode(bytes), conversion),
     };
-    return [method.name, definition];
-  });
-  return { [service]: Object.fromEntries(methods) };
+  };
+  const methodOf = ({ request, response, ...method }) => {
+    const [asked, answered] = [codecOf(request), codecOf(response)];
+    return {
+      ...method,
+      requestSerialize: asked.write,
+      requestDeserialize: asked.read,
+      responseSerialize: answered.write,
+      responseDeserialize: answered.read,
+    };
+  };
+  const mapped = (object, map) =>
+    Object.fromEntries(Object.entries(object).map(([key, item]) => [key, map(item)]));
+  return mapped(services, (methods) => mapped(methods, methodOf));
 }

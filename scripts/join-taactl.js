@@ -43,21 +43,56 @@ const layoutOnDemand = {
   },
 };
 
+const { Root, Service, Type } = createRequire(loader)('protobufjs');
+
+/** @returns its name, and a schema with nothing but the types that it is made of */
+function messageOf(message) {
+  const needed = new Set([message]);
+  for (const type of needed) {
+    if (type.parent instanceof Type) needed.add(type.parent);
+    for (const inner of type.nestedArray ?? []) needed.add(inner);
+    for (const { resolvedType } of type.fieldsArray ?? [])
+      if (resolvedType !== null) needed.add(resolvedType);
+  }
+  const schema = new Root();
+  for (const type of needed)
+    if (!(type.parent instanceof Type))
+      schema.define(type.parent.fullName.slice(1), { [type.name]: type.toJSON() });
+  return [message.fullName, JSON.stringify(schema)];
+}
+
+/** What client-services.js takes. */
+function servicesIn(namespace) {
+  if (!(namespace instanceof Service))
+    return Object.assign({}, ...(namespace.nestedArray ?? []).map(servicesIn));
+  const service = namespace.fullName.slice(1);
+  const methodOf = (method) => ({
+    path: `/${service}/${method.name}`,
+    requestStream: method.requestStream === true,
+    responseStream: method.responseStream === true,
+    request: messageOf(method.resolvedRequestType),
+    response: messageOf(method.resolvedResponseType),
+  });
+  return {
+    [service]: Object.fromEntries(namespace.methodsArray.map((method) => [method.name, methodOf(method)])),
+  };
+}
+
 /** proto/ is parsed now, and not at every start. */
 const parsedDefinitions = {
   name: 'parsed definitions',
   setup(bundle) {
     bundle.onLoad({ filter: /[\\/]src[\\/]wire[\\/]definitions\.js$/ }, () => {
-      const all = new (createRequire(loader)('protobufjs').Root)();
+      const all = new Root();
       all.resolvePath = (_origin, name) => join(root, 'proto', name);
       const files = readdirSync(join(root, 'proto'), { recursive: true }).filter((name) =>
         name.endsWith('.proto'),
       );
+      const services = servicesIn(all.loadSync(files.sort()).resolveAll());
       return {
         contents: `import { Root } from 'protobufjs/light';
           import { servicesOf } from ${JSON.stringify(join(root, 'scripts', 'client-services.js'))};
-          export const loadDefinitions = (conversion) =>
-            servicesOf(Root.fromJSON(${JSON.stringify(all.loadSync(files.sort()).toJSON())}), conversion);`,
+          export const loadDefinitions = (conversion) => servicesOf(${JSON.stringify(services)}, Root, conversion);`,
         resolveDir: dirname(loader),
       };
     });
@@ -72,6 +107,7 @@ await build({
   outdir: folder,
   bundle: true,
   splitting: true,
+  minifyWhitespace: true,
   format: 'esm',
   platform: 'node',
   target: 'node20.19',

@@ -14,6 +14,8 @@ export interface TwoNodes {
   readonly second: FakeNode;
   /** Makes a file. @returns its path */
   readonly file: (name: string, contents: string | Uint8Array) => string;
+  /** With which a command asks both as an administrator. */
+  readonly flags: readonly string[];
   /** Runs a command as an administrator. */
   readonly ask: (...command: readonly string[]) => Promise<Ran>;
 }
@@ -36,10 +38,12 @@ export async function twoNodes(t: ExecutionContext): Promise<TwoNodes> {
     ...['--cert', file('admin.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
     ...['--key', file('admin.key', key)],
   ];
+  const flags = ['--endpoints', endpoints.join(','), ...identity];
   return {
+    flags,
     first: first.node,
     second: second.node,
     file,
-    ask: (...command) => taactl([...command, '--endpoints', endpoints.join(','), ...identity]),
+    ask: (...command) => taactl([...command, ...flags]),
   };
 }
