@@ -57,7 +57,10 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await says('JP, Example TSA, Unit 1');
   t.deepEqual(await barriers(), []);
   await page.getByRole('button', { name: 'Remove: <img src=x>' }).click();
-  await chosen.setInputFiles(fixture('formats/members-genesis.cbor'));
+  const other = JSON.stringify([...readFileSync(fixture('formats/members-genesis.cbor'))]);
+  await page.evaluate(`const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([new Uint8Array(${other})], 'genesis'));
+    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))`);
   await says('Not verified');
   await page.getByRole('link', { name: '日本語' }).click();
   await says('検証できませんでした');

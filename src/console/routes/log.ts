@@ -31,6 +31,9 @@ const PAGE = 25;
 /** A hash is shown whole. */
 const MAX_HEX = 64;
 
+/** The catalogue also tells an auditor what a record holds, which is nothing that happened. */
+const HOLDS = /; (the signed order|its signed statement|[^;]*detached body)\.$/;
+
 const catalogue = new Map<string, (typeof recordCatalogue)[number]>(
   recordCatalogue.map((entry) => [entry.type, entry]),
 );
@@ -52,7 +55,7 @@ export function recordOf(leaf: number, bytes: Uint8Array): LogRecord {
   return {
     leaf,
     type,
-    says: catalogue.get(type)?.says ?? '',
+    says: catalogue.get(type)?.says.replace(HOLDS, '.') ?? '',
     time: /^[1-9]\d*$/.test(time) ? label(BigInt(time)) : null,
     fields,
   };

@@ -14,7 +14,7 @@ const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad'
 const references = ['measurement', 'about', 'proposal', 'report', 'service', 'order', 'replaces'];
 
 /** Fields that say which case of its type a record is. */
-const particulars = ['kind', 'change', 'code', 'name', 'month', 'detail'];
+const particulars = ['kind', 'change', 'name', 'month', 'detail'];
 
 const spaced = (sentences: readonly Child[], language: Language): Child =>
   sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
@@ -42,6 +42,8 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
       signed(Number(fields['offset'])),
       length(Number(fields['uncertainty'])),
     );
+  if (type === 'clockAnomaly')
+    return say.noted(theirs(node), theirs(fields['detail'] ?? ''), code(fields['code'] ?? ''));
   const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
   const isOfNode = type !== 'clockTransition' && /^(node|clock|leapCheck|backup|diverged)/.test(type);
   const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
