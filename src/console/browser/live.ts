@@ -4,12 +4,23 @@ import { failureOf, type Failure } from '../view/api.js';
 import { labelOfMs, timeText } from '../view/format.js';
 import type { Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
+import { banner } from '../view/parts.js';
+import { shellWords } from '../view/shell-words.js';
 import { failureBanner } from '../view/shell.js';
 import type { Live } from '../view/visit.js';
 import { places } from './places.js';
 import { render } from './render.js';
 
 const RETRY_MS = 3_000;
+
+/** Whoever reads slowly, or has the page read aloud, needs it to stand still. */
+export const pausing = {
+  isOn: false,
+  toggle(): void {
+    this.isOn = !this.isOn;
+    document.dispatchEvent(new Event('pausing'));
+  },
+};
 
 export interface Loading<Value> {
   readonly load: () => Promise<Value>;
@@ -30,14 +41,17 @@ export function keepLive<Value>({ load, view, everyMs, language, signal }: Loadi
   };
   const show = (failure: Failure | null): void => {
     const asOf = last && timeText(labelOfMs(last.at));
-    render(places.trouble, failure && failureBanner(failure, language, asOf, refresh));
+    const say = shellWords[language];
+    const paused =
+      pausing.isOn && everyMs !== null && asOf !== null && banner('quiet', say.paused, say.asOf(asOf));
+    render(places.trouble, failure === null ? paused : failureBanner(failure, language, asOf, refresh));
     if (last === null) render(places.page, null);
     places.page.classList.toggle('old', failure !== null);
     places.main.ariaBusy = 'false';
     const pause = failure?.kind === 'unreachable' ? RETRY_MS : everyMs;
     const isOver = failure?.kind === 'closed' || failure?.kind === 'stranger';
     // Whoever listens at the port of a closed console next is not to be sent anything.
-    if (pause !== null && !isOver) timer = setTimeout(whenSeen, pause);
+    if (pause !== null && !isOver && !pausing.isOn) timer = setTimeout(whenSeen, pause);
   };
   const whenSeen = (): void => {
     if (document.hidden) document.addEventListener('visibilitychange', refresh, { once: true, signal });
@@ -60,6 +74,7 @@ export function keepLive<Value>({ load, view, everyMs, language, signal }: Loadi
       });
   };
 
+  if (everyMs !== null) document.addEventListener('pausing', refresh, { signal });
   document.addEventListener('colours', redraw, { signal });
   refresh();
   return { refresh, redraw };

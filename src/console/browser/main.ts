@@ -7,6 +7,7 @@ import { shellWords } from '../view/shell-words.js';
 import { failureBanner, masthead } from '../view/shell.js';
 import type { Visit } from '../view/visit.js';
 import { ask, takeToken } from './ask.js';
+import { pausing } from './live.js';
 import { places } from './places.js';
 import { render } from './render.js';
 import { visitOf } from './visit.js';
@@ -38,6 +39,7 @@ function drawFrame(): void {
     masthead({
       language: language(),
       isDark: isDark(),
+      isPaused: pausing.isOn,
       session,
       page: entry?.id ?? '',
       onLanguage: (chosen) => {
@@ -47,6 +49,10 @@ function drawFrame(): void {
       onDark: () => {
         localStorage.setItem('dark', String(!isDark()));
         recolour();
+      },
+      onPause: () => {
+        pausing.toggle();
+        drawFrame();
       },
       onSkip: () => places.main.focus(),
     }),

@@ -67,6 +67,7 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
   return {
     width: element.clientWidth,
     height: HEIGHT,
+    padding: [12, 28, 0, 0],
     ms: 1,
     tzDate: (ms) => UPlot.tzDate(new Date(ms), 'Etc/UTC'),
     legend: { show: false },
@@ -77,7 +78,7 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
     },
     axes: [
       { ...axis, space: 80, values: timeLabels },
-      { ...axis, size: 68, values: (_chart, ticks) => ticks.map(length) },
+      { ...axis, size: 68, values: (_chart, ticks) => ticks.map((ns) => (ns === 0 ? '0' : length(ns))) },
     ],
     ...seriesOf(now()),
     hooks: {
@@ -135,25 +136,19 @@ const lonely = (values: ArrayLike<number | null | undefined>): number[] =>
 
 function drawRules(chart: UPlot, { limits, marks }: Plot): void {
   const { ctx, bbox } = chart;
-  const rule = (ink: Ink, x: number, y: number, toX: number, toY: number): void => {
-    ctx.strokeStyle = colour(ink);
-    ctx.beginPath();
-    ctx.moveTo(x, y);
-    ctx.lineTo(toX, toY);
-    ctx.stroke();
-  };
+  const size = 4 * devicePixelRatio;
   ctx.save();
-  ctx.beginPath();
-  ctx.rect(bbox.left, bbox.top, bbox.width, bbox.height);
-  ctx.clip();
   ctx.lineWidth = devicePixelRatio;
-  ctx.setLineDash([5 * devicePixelRatio, 4 * devicePixelRatio]);
-  for (const { ink, ns } of limits)
+  ctx.setLineDash([size, size]);
+  for (const { ink, ns } of limits) {
+    ctx.strokeStyle = colour(ink);
     for (const y of [ns, -ns].map((value) => chart.valToPos(value, 'y', true)))
-      rule(ink, bbox.left, y, bbox.left + bbox.width, y);
+      if (y >= bbox.top && y <= bbox.top + bbox.height)
+        ctx.stroke(new Path2D(`M${bbox.left} ${y}h${bbox.width}`));
+  }
   for (const { ink, at } of marks) {
-    const x = chart.valToPos(at, 'x', true);
-    rule(ink, x, bbox.top, x, bbox.top + bbox.height);
+    ctx.fillStyle = colour(ink);
+    ctx.fill(new Path2D(`M${chart.valToPos(at, 'x', true)} ${bbox.top}l${size} ${-2 * size}h${-2 * size}z`));
   }
   ctx.restore();
 }

@@ -4,6 +4,7 @@ import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-history
 import { firstAt } from '../../auditor/receipt-from-log.js';
 import type { Connection } from '../../operator/connection.js';
 import { LogReader } from '../../operator/log-reader.js';
+import { readable } from '../../time/length-text.js';
 import type { Given } from '../route.js';
 import type { ClockEvent, ClockPast, ClockPoint } from '../view/clocks/api.js';
 import { MINUTE, type Window } from '../view/window.js';
@@ -70,16 +71,28 @@ function pointOf(fact: ClockHistoryFact): readonly ClockPoint[] {
   return [{ at: posixMs(fact.time), label: label(fact.time), lowest: offset, highest: offset, bound }];
 }
 
+/** The end of an anomaly is recorded as one, too. */
+const recoveries = [
+  'peerBack',
+  'peerAgrees',
+  'sourceUsable',
+  'referenceCleared',
+  'persistRecovered',
+  'released',
+];
+
 function eventOf(fact: ClockHistoryFact): readonly ClockEvent[] {
   const time = fact.time ?? fact.committed;
   if (time === null) return [];
   const when = { leaf: fact.leaf, at: posixMs(time), label: label(time) };
-  const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(': ');
   switch (fact.kind) {
     case 'transition':
-      return [{ ...when, kind: 'transition', to: fact.to, says: fact.detail || fact.reason }];
-    case 'anomaly':
-      return [{ ...when, kind: 'anomaly', says: joined(fact.code, fact.source, fact.detail) }];
+      return [{ ...when, kind: 'transition', to: fact.to, says: readable(fact.detail) || fact.reason }];
+    case 'anomaly': {
+      const detail = fact.detail.includes(fact.source) ? fact.detail : `${fact.source}: ${fact.detail}`;
+      const kind = recoveries.includes(fact.code) ? 'recovery' : 'anomaly';
+      return [{ ...when, kind, says: `${readable(detail)} (${fact.code})` }];
+    }
     default:
       return [{ ...when, kind: 'started' }];
   }

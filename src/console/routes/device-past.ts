@@ -14,7 +14,7 @@ import { label } from './instants.js';
 import { survey } from './survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
 
-const MOST_ROWS = 20;
+const MOST_ROWS = 12;
 
 export async function pastOfDevice(
   asked: Given<Window & { device: string; failed: boolean }>,

@@ -29,7 +29,11 @@ export interface Plot {
   readonly onZoom: (period: Period) => void;
 }
 
-export type Key = readonly [ink: Ink, shape: 'band' | 'line' | 'dot' | 'rule', text: string];
+export type Key = readonly [
+  ink: Ink,
+  shape: 'band' | 'line' | 'dot' | 'rule' | 'dashes' | 'mark',
+  text: string,
+];
 
 export const legend = (keys: readonly Key[]): Tag =>
   h(

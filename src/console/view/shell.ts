@@ -9,11 +9,13 @@ import { shellWords } from './shell-words.js';
 export interface Masthead {
   readonly language: Language;
   readonly isDark: boolean;
+  readonly isPaused: boolean;
   /** Null until the console has answered. */
   readonly session: Session | null;
   readonly page: string;
   readonly onLanguage: (language: Language) => void;
   readonly onDark: () => void;
+  readonly onPause: () => void;
   readonly onSkip: () => void;
 }
 
@@ -52,7 +54,14 @@ export function masthead(shown: Masthead): Child {
   ];
 }
 
-function preferences({ language, isDark, onLanguage, onDark }: Masthead): Tag {
+const toggle = (label: string, isOn: boolean, onClick: () => void, path: string): Tag =>
+  h(
+    'button',
+    { type: 'button', title: label, 'aria-label': label, 'aria-pressed': String(isOn), onClick },
+    icon(h('path', { d: path })),
+  );
+
+function preferences({ language, isDark, isPaused, onLanguage, onDark, onPause }: Masthead): Tag {
   const say = shellWords[language];
   const choice = (lang: Language): Tag =>
     h(
@@ -64,17 +73,8 @@ function preferences({ language, isDark, onLanguage, onDark }: Masthead): Tag {
     'div',
     { class: 'preferences', key: 'preferences' },
     h('div', { class: 'choices', role: 'group', 'aria-label': say.language }, languages.map(choice)),
-    h(
-      'button',
-      {
-        type: 'button',
-        class: 'plain',
-        'aria-label': say.dark,
-        'aria-pressed': String(isDark),
-        onClick: onDark,
-      },
-      icon(h('path', { d: 'M20 14.5A8.5 8.5 0 0 1 9.5 4a8.5 8.5 0 1 0 10.5 10.5z' })),
-    ),
+    toggle(say.pause, isPaused, onPause, 'M9 6v12M15 6v12'),
+    toggle(say.dark, isDark, onDark, 'M20 14.5A8.5 8.5 0 0 1 9.5 4a8.5 8.5 0 1 0 10.5 10.5z'),
   );
 }
 

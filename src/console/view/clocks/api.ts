@@ -44,7 +44,7 @@ export interface ClockPoint {
 
 export type ClockEvent = { readonly leaf: number; readonly at: number; readonly label: string } & (
   | { readonly kind: 'transition'; readonly to: string; readonly says: string }
-  | { readonly kind: 'anomaly'; readonly says: string }
+  | { readonly kind: 'anomaly' | 'recovery'; readonly says: string }
   | { readonly kind: 'started' }
 );
 

@@ -51,10 +51,11 @@ function clocksView(
   const clock = nodes.find(({ name }) => name === node)?.clock ?? null;
   const options = nodes.map(({ name }) => [name, theirs(name)] as const);
   const keys = [
-    ['accent', 'line', say.offset],
-    ['muted', 'band', say.bound],
-    ['warn', 'rule', `${say.event} / ${say.alarm}`],
-    ['bad', 'rule', say.stop],
+    ['accent', 'band', say.served],
+    ['muted', 'line', say.samples],
+    ['warn', 'mark', say.event],
+    ['warn', 'dashes', say.alarm],
+    ['bad', 'dashes', say.stop],
   ] as const;
   const limit = (name: string, ns: number) => ({ name, value: `±${length(ns)}` });
   return [
@@ -90,12 +91,12 @@ export function clockPlot(
   return {
     times: all.map(({ at }) => at),
     bands: [
-      { ink: 'muted', low: bounds.map((bound) => bound && -bound), high: bounds },
-      { ink: 'accent', low: lowest, high: highest },
+      { ink: 'accent', low: bounds.map((bound) => bound && -bound), high: bounds },
+      { ink: 'muted', low: lowest, high: highest },
     ],
     lines: [
-      { ink: 'accent', values: lowest },
-      { ink: 'accent', values: highest },
+      { ink: 'muted', values: lowest },
+      { ink: 'muted', values: highest },
     ],
     limits:
       limits === null
@@ -147,12 +148,14 @@ function sourceTable(sources: readonly Source[], language: Language): Tag {
   );
 }
 
+const eventTones = { anomaly: 'warn', recovery: 'good', started: 'quiet' } as const;
+
 function eventTable({ events, hasMoreEvents }: ClockPast, language: Language): Child {
   const say = words[language];
   const what = (event: ClockEvent): Tag =>
     event.kind === 'transition'
       ? stateBadge(event.to, language)
-      : badge(event.kind === 'anomaly' ? 'warn' : 'quiet', say[event.kind]);
+      : badge(eventTones[event.kind], say[event.kind]);
   const shown: readonly Column<ClockEvent>[] = [
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.event, cell: what },

@@ -12,6 +12,8 @@ export const words = inBoth({
     stop: 'Stop limit',
     past: 'Offset from the reference',
     offset: 'Offset',
+    served: 'Uncertainty of the served time',
+    samples: 'Offset by single samples, which scatter with network delay',
     event: 'Event',
     inReports: 'The past of these clocks, day by day, is in your monthly reports.',
     sources: 'Sources',
@@ -31,6 +33,7 @@ export const words = inBoth({
     detail: 'Detail',
     record: 'Record',
     anomaly: 'Anomaly',
+    recovery: 'Recovered',
     started: 'Node started',
   },
   ja: {
@@ -44,6 +47,8 @@ export const words = inBoth({
     stop: '測定停止の限度',
     past: '基準時刻との差',
     offset: '時刻差',
+    served: '提供した時刻の不確かさ',
+    samples: '個々の測定の時刻差（通信遅延によりばらつきます）',
     event: '事象',
     inReports: '時計の日ごとの履歴は、月次レポートに記載しています。',
     sources: '時刻源',
@@ -63,6 +68,7 @@ export const words = inBoth({
     detail: '詳細',
     record: '記録番号',
     anomaly: '異常',
+    recovery: '回復',
     started: 'ノードの起動',
   },
 });

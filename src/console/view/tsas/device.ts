@@ -26,6 +26,7 @@ import { Past, withGaps } from '../past.js';
 import type { Plot } from '../plot.js';
 import type { Visit } from '../visit.js';
 import * as api from './api.js';
+import { certificateText } from './list.js';
 import { words } from './words.js';
 
 export function openDevice(visit: Visit, device: string): void {
@@ -89,10 +90,8 @@ function orderButton(visit: Visit, { id, name, stop }: api.DeviceDetails, onDone
   );
 }
 
-function standing(
-  { state, stop, certificate, leaseLeftS, found }: api.DeviceDetails,
-  language: Language,
-): Child {
+function standing(details: api.DeviceDetails, language: Language): Child {
+  const { state, stop, leaseLeftS, found } = details;
   const say = words[language];
   return [
     stop !== null &&
@@ -106,7 +105,7 @@ function standing(
       { name: say.found, value: foundText(found) },
       {
         name: say.certificate,
-        value: certificate === null ? '–' : say.ago(span(certificate.ageS, language)),
+        value: certificateText(details, language),
       },
       { name: say.leaseLeft, value: leaseLeftS === null ? '–' : span(leaseLeftS, language) },
     ]),
@@ -122,7 +121,7 @@ function historyCard(past: Past<api.DevicePast>, limit: number, language: Langua
     ['accent', 'band', say.found],
     ['bad', 'dot', say.results.failed],
     ['warn', 'dot', say.undecided],
-    ['bad', 'rule', `${say.limit} ±${length(limit)}`],
+    ['bad', 'dashes', `${say.limit} ±${length(limit)}`],
   ] as const;
   return card(
     [say.history, past.answer !== null && h('span', { class: 'aside' }, totals)],

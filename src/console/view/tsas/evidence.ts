@@ -4,7 +4,7 @@ import { foundText } from '../devices.js';
 import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
 import { translated, type Language } from '../language.js';
-import { banner, button, card, code, columns, heading, link, note, table, type Column } from '../parts.js';
+import { banner, button, card, columns, heading, link, note, table, type Column } from '../parts.js';
 import type { Visit } from '../visit.js';
 import { evidence, evidenceFile, type Evidence, type EvidentAudit, type Moment } from './api.js';
 import { words } from './words.js';
@@ -46,7 +46,8 @@ export function evidenceView(shown: Evidence, device: string, onSave: () => void
         say.restsOn,
         table(say.restsOn, ofAudit, audits, ({ side }) => side),
       ),
-    note(say.verified, code(`taactl cert verify FILE --at ${shown.moment} --genesis GENESIS`)),
+    note(say.verified),
+    h('pre', {}, `taactl cert verify FILE --at ${shown.moment} --genesis GENESIS`),
     shown.laboratory && note(say.laboratory),
   ];
 }

@@ -105,6 +105,13 @@ export function listView(
   ];
 }
 
+/** The cluster remembers only the last few audits; the history knows of older certificates. */
+export function certificateText({ certificate, state }: Device, language: Language): string {
+  const say = words[language];
+  if (certificate !== null) return say.ago(span(certificate.ageS, language));
+  return state === 'new' || state === 'unknown' ? '–' : say.notRecent;
+}
+
 function columnsIn(language: Language): readonly Column<Device>[] {
   const say = words[language];
   return [
@@ -115,7 +122,7 @@ function columnsIn(language: Language): readonly Column<Device>[] {
     {
       title: say.certificate,
       number: true,
-      cell: ({ certificate }) => (certificate ? say.ago(span(certificate.ageS, language)) : '–'),
+      cell: (device) => certificateText(device, language),
     },
     {
       title: say.leaseLeft,

@@ -13,6 +13,7 @@ export const words = inBoth({
     state: 'State',
     certificate: 'Last certificate',
     ago: (length: string) => `${length} ago`,
+    notRecent: 'none recently',
     leaseLeft: 'Lease left',
     found: 'TSA − UTC(NICT)',
     none: 'No TSA is registered.',
@@ -94,7 +95,7 @@ export const words = inBoth({
     before: 'Before',
     after: 'After',
     verified:
-      'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the file with your own genesis: ',
+      'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the file with your own genesis:',
     laboratory: 'A laboratory proves no traceability to UTC(NICT).',
   },
   ja: {
@@ -108,6 +109,7 @@ export const words = inBoth({
     state: '状態',
     certificate: '最新の証明書',
     ago: (length) => `${length}前`,
+    notRecent: '直近はなし',
     leaseLeft: 'リースの残り',
     found: 'TSA − UTC(NICT)',
     none: '登録された TSA はありません。',
