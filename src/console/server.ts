@@ -89,29 +89,35 @@ const stranger: Failure = { kind: 'stranger', code: 'UNAUTHENTICATED', message: 
 const unknown: Failure = { kind: 'failed', code: 'NOT_FOUND', message: 'the console has no such page' };
 
 async function respond(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const { method, headers, url = '' } = request;
-  const send = (status: number, { type, bytes }: Asset): void => {
-    response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
-    response.end(bytes);
-  };
-  if (!isForUs(headers, site.host)) return send(403, json({ failure: stranger }));
-  const asset = method === 'GET' ? site.assets.get(url) : undefined;
-  if (asset !== undefined) return send(200, asset);
-  if (method !== 'POST') return send(404, json({ failure: unknown }));
-  if (!isOurPage(headers, site.host, site.token)) return send(403, json({ failure: stranger }));
-  site.onVisit();
-  const handler = site.handlers.get(url);
-  if (handler === undefined) return send(404, json({ failure: unknown }));
   const gone = new AbortController();
   response.once('close', () => gone.abort());
+  const [status, { type, bytes }] = await replyTo(site, request, gone.signal);
+  response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
+  response.end(bytes);
+}
+
+async function replyTo(
+  site: Site,
+  request: IncomingMessage,
+  gone: AbortSignal,
+): Promise<readonly [status: number, Asset]> {
+  const { method, headers, url = '' } = request;
+  if (!isForUs(headers, site.host)) return [403, json({ failure: stranger })];
+  const asset = method === 'GET' ? site.assets.get(url) : undefined;
+  if (asset !== undefined) return [200, asset];
+  if (method !== 'POST') return [404, json({ failure: unknown })];
+  if (!isOurPage(headers, site.host, site.token)) return [403, json({ failure: stranger })];
+  site.onVisit();
+  const handler = site.handlers.get(url);
+  if (handler === undefined) return [404, json({ failure: unknown })];
   try {
     const answer = await handler.handle(await fieldsOf(request), site.reach, (proposal) =>
-      signIfConfirmed(site.reach, site.terminal, proposal, gone.signal),
+      signIfConfirmed(site.reach, site.terminal, proposal, gone),
     );
-    send(200, json({ answer: answer ?? null }));
+    return [200, json({ answer: answer ?? null })];
   } catch (error) {
     // The console has answered, even if the cluster has not.
-    send(200, json({ failure: failureOf(error) }));
+    return [200, json({ failure: failureOf(error) })];
   }
 }
 

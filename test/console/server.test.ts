@@ -142,7 +142,7 @@ for (const [role, route] of [
 
 test.serial('a page is told when its person is refused, and when the cluster is gone', async (t) => {
   const { ask, started } = await opened(t);
-  started.node.refuse = () => ({ reason: 'ROLE_NOT_ALLOWED', detail: 'suspended' }) as never;
+  started.node.refuse = () => ({ reason: 'ROLE_NOT_ALLOWED', detail: 'suspended' });
   t.regex(await refusalOf(ask(overview, {})), /^denied/);
   await started.servers.close(0);
   t.regex(await refusalOf(ask(overview, {})), /^unreachable/);

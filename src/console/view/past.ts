@@ -59,6 +59,7 @@ export class Past<Answer extends PastAnswer> {
   #window: Window;
   #answer: Answer | null = null;
   #failure: Failure | null = null;
+  /** Counts the changes of the question. */
   #round = 0;
   #isLoading = false;
   /** What is shown is of another window. */
@@ -95,16 +96,21 @@ export class Past<Answer extends PastAnswer> {
   /** Also for the same window, if the question has changed otherwise. */
   show(window: Window = this.#window): void {
     this.#window = window;
+    this.#round += 1;
     this.#isOutdated = true;
     this.#visit.remember({ ...this.#params(), ...window });
-    this.#reload();
+    // One question at a time: ten quick presses must not make a node read ten years.
+    if (!this.#isLoading) this.#reload();
     this.#redraw();
   }
 
   #reload(): void {
-    const round = (this.#round += 1);
+    const round = this.#round;
     const settle = (answer: Answer | null, failure: Failure | null): void => {
-      if (round !== this.#round) return;
+      if (round !== this.#round) {
+        this.#reload();
+        return;
+      }
       [this.#answer, this.#failure] = [answer, failure];
       this.#isLoading = this.#isOutdated = false;
       this.#loadedAt = performance.now();
