@@ -215,9 +215,9 @@ export function parseEndpoints(text: string): readonly Endpoint[] {
   const endpoints = text.split(',').map((part) => {
     const [, node = ANY_NODE, address] = /^(?:([a-z0-9][a-z0-9._-]*)=)?([^=]+)$/.exec(part.trim()) ?? [];
     if (address === undefined || !isAddress(address)) {
-      const fault = address === undefined ? null : hostPortFault(address);
+      const fault = address === undefined || node === ANY_NODE ? null : hostPortFault(address);
       throw usageError(
-        `--endpoints: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port'}, e.g. tokyo=192.0.2.1:7403`,
+        `--endpoints: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port or host:port'}, e.g. tokyo=192.0.2.1:7403`,
       );
     }
     return { node, address };
