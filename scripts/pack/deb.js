@@ -28,7 +28,7 @@ async function addHelp(program) {
   ];
   for (const { name, section, text } of pages)
     writeCompressed(join(program.root, `usr/share/man/man${section}/${name}.${section}`), text);
-  for (const name of ['taactl'])
+  for (const name of ['taad', 'taactl'])
     for (const [shell, path] of Object.entries(completions))
       write(join(program.root, path(name)), ask(program, name, 'completion', shell));
 }
@@ -93,9 +93,10 @@ export async function packDeb(program, destination) {
   addDocuments(program, fields);
   addControl(program, fields);
   const name = `taad_${fields.Version}_${fields.Architecture}.deb`;
-  // Ubuntu would choose zstd, which the dpkg of Debian 11 cannot read.
+  // Ubuntu would choose zstd, which older Debian cannot read. The usual level takes minutes.
   const env = {
     DPKG_DEB_COMPRESSOR_TYPE: 'xz',
+    DPKG_DEB_COMPRESSOR_LEVEL: '1',
     ...process.env,
     SOURCE_DATE_EPOCH: String(program.date / 1000),
   };

@@ -163,6 +163,7 @@ test('the manual pages are well formed and have every command with its options; 
     tokyo.run(`. /usr/share/bash-completion/completions/${program}
       COMP_WORDS=(${program} ${word}) COMP_CWORD=1; _${program} || true; echo "\${COMPREPLY[*]}"`);
   t.is(completed('taactl', 'compli'), 'compliance\n');
+  t.is(completed('taad', '--check'), '--check-config\n');
 });
 
 function startAsItsUnitSays(): ChildProcess {
