@@ -3,6 +3,7 @@
 /** Started first, the longest at the front, so that none of them is left running alone at the end. */
 const longest = [
   'cluster/scene.test.js',
+  'cluster/console-walk.test.js',
   'cluster/packages.test.js',
   'cluster/subscribers-month.test.js',
   'cluster/taactl-evidence.test.js',

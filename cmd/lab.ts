@@ -131,12 +131,12 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
   const interrupted = once(stopped, 'abort');
   const { LabTerminal } = await import('./lab-terminal.js');
   const { startLabConsole } = await import('../src/lab/lab-console.js');
-  const { pages } = await import('../src/console/routes/index.js');
+  const { consolePages } = await import('./taactl/console-pages.js');
   const terminal = new LabTerminal(process.stdin, process.stdout);
   const lab = await Laboratory.prepare(directory, terminal.print);
   let shown: RunningConsole | undefined;
   try {
-    shown = await startLabConsole(lab, pages, terminal);
+    shown = await startLabConsole(lab, consolePages(lab.cluster.files.genesisFile), terminal);
     print(`open this in a browser:  ${shown.address}`);
     print(
       'starting the laboratory (Ctrl-C stops it); its TSAs are audited every second, and only changes are printed …',

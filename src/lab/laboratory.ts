@@ -17,7 +17,7 @@ import { LabLink } from './lab-link.js';
 import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
 import { nodeSight } from './node-sight.js';
-import { answering, CUT_LINK, heldClocks, STOPPED_NODE, type Sight } from './sight.js';
+import { CUT_LINK, heldClocks, STOPPED_NODE, type Sight } from './sight.js';
 
 /** What the second TSA's clock is off. */
 const WRONG_BY = 700n * NS_PER_MS;

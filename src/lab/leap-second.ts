@@ -108,8 +108,7 @@ async function approach(
   const held: string[] = [];
   const arrived = await until(lab, signal, async (sight) => {
     // To a clock the skip is a jump of the reference, and the third within an hour puts it into quarantine.
-    if (heldClocks(sight).length > 0)
-      held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
+    if (isHeld(sight)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
     return isLate() || allRunning(sight, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
   });
   if (held.length > 0) tell(released(lab.cluster.names.filter((name) => held.includes(name))));
@@ -124,6 +123,8 @@ function released(nodes: readonly string[]): Words {
     ja: `この時刻の飛びで${ja}の時計が止まったため、管理者が解除しました。`,
   };
 }
+
+const isHeld = (sight: Sight): boolean => heldClocks(sight).length > 0;
 
 const isAuditedSince = (earlier: Sight, sight: Sight): boolean =>
   allRunning(sight, ({ clock }) => clock === 'serving') &&
@@ -152,10 +153,14 @@ async function cross(
       return lab.time.now() > leap.sinceTai + UNHEARD && allRunning(sight, () => true);
     });
     // Only a sample from after midnight can show that a clock has missed the second.
-    const heard = await until(lab, signal, (sight) =>
-      allRunning(sight, ({ name, samples }) => samples > (answerOf(past, name)?.samples ?? 0)),
+    const heard = await until(
+      lab,
+      signal,
+      (sight) =>
+        isHeld(sight) ||
+        allRunning(sight, ({ name, samples }) => samples > (answerOf(past, name)?.samples ?? 0)),
     );
-    const after = await until(lab, signal, (sight) => isAuditedSince(heard, sight));
+    const after = await until(lab, signal, (sight) => isHeld(sight) || isAuditedSince(heard, sight));
     const recorded = await insertedBy(lab, before, after);
     return { table, leap, before, after, certificates, refused, reading, recorded };
   } finally {

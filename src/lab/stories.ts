@@ -1,6 +1,6 @@
 /** What a lever did, in sentences. Pure: each is made from what was seen, and none is said before it was. */
 
-import type { Lever, Story } from '../console/view/lab/api.js';
+import { leverPlaces, type Lever, type Story } from '../console/view/lab/api.js';
 import { placeOf } from '../console/view/lab/words.js';
 import { formatUtc } from '../time/utc-label.js';
 import { faultsOf, slipMsOf, type LeapPassage } from './leap-passage.js';
@@ -166,8 +166,10 @@ export function extended(trail: Trail, now: Sight): Trail {
 export function storyOf(trail: Trail): Story {
   const { lever, effect, now } = trail;
   const told = [plots[lever].deed, ...(effect === null ? [] : [effect.words])];
-  // The release is on its way to the clocks that are still held.
-  const obstacle = lever === 'release-clocks' && !isSplit(now) ? null : obstacleIn(now);
+  // A jump, like a release, reaches one clock after the other: only then is it known which are held.
+  const isUnderWay =
+    effect === null && ['reference', 'release'].includes(leverPlaces[lever]) && !isSplit(now);
+  const obstacle = isUnderWay ? null : obstacleIn(now);
   if (obstacle !== null) return { ending: 'stopped', sentences: [...told, obstacle] };
   const rest = effect === null ? null : aftermath(trail, effect.sight);
   if (rest === null) return { ending: 'watching', sentences: told };
@@ -205,8 +207,8 @@ function aftermath(trail: Trail, effect: Sight): readonly Words[] | null {
   const { lever, before, now } = trail;
   const certificate = certificateSince(effect, now.honest);
   if (certificate === null || !now.honest.mayIssue) return null;
-  if (lever === 'set-right' || lever === 'set-wrong')
-    return [{ en: 'tsa-honest was not affected.', ja: 'tsa-honest には影響しません。' }];
+  const place = leverPlaces[lever];
+  if (place === 'tsa') return [{ en: 'tsa-honest was not affected.', ja: 'tsa-honest には影響しません。' }];
   const by = placeOf(certificate.node);
   const [pause, number] = [(trail.longestPauseMs / 1000).toFixed(1), certificate.sequence];
   const wasInterrupted = !before.honest.mayIssue || now.honest.interruptions > before.honest.interruptions;
@@ -223,7 +225,7 @@ function aftermath(trail: Trail, effect: Sight): readonly Words[] | null {
     const majority = majorityIn(now);
     return majority === null ? null : [majority, service];
   }
-  if (lever !== 'move-reference' && lever !== 'restore-reference') return [service];
+  if (place !== 'reference') return [service];
   const decided = decidedSince(effect.wrong, now.wrong);
   return decided === null ? null : [ACQUIRED, belief(now, decided), service];
 }

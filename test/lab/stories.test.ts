@@ -28,11 +28,12 @@ const offBy = (ms: bigint) => ({ decided: { passed: false, low: ms * NS_PER_MS, 
 interface Differences {
   readonly nodes?: Partial<NodeAnswer>;
   readonly stopped?: string;
+  readonly isMoved?: boolean;
   readonly honest?: Partial<TsaSight>;
   readonly wrong?: Partial<TsaSight>;
 }
 
-function sight({ nodes, stopped, honest, wrong }: Differences = {}): Sight {
+function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences = {}): Sight {
   const time = { tai: leap.sinceTai, taiMinusUtc: NEW };
   const clock = { clock: 'serving', epoch: 1, samples: 9, time, leapList: '', hears: NODES } as const;
   const answer = { leader: 'tokyo', term: 1, records: 10, isWell: true, ...clock, ...nodes };
@@ -43,7 +44,7 @@ function sight({ nodes, stopped, honest, wrong }: Differences = {}): Sight {
       isNodeStopped: stopped !== undefined,
       isLinkCut: false,
       isTsaRight: false,
-      isReferenceMoved: false,
+      isReferenceMoved: isMoved,
     },
     nodes: NODES.map((name) => ({
       name,
@@ -73,9 +74,14 @@ test('the certificates are said to go on only by one that was measured after the
   t.regex(after(1), /After 2\.1 s without one/);
 });
 
-test('a jump of the reference that no clock has noticed is not told as noticed', (t) => {
+test('a jump of the reference is told as the clocks took it', (t) => {
   const later = { honest: { certificate: certificate(30) }, wrong: { decisions: 9 } };
   t.is(told('move-reference', {}, later), 'watching: The reference clock jumped back by 200 ms.');
+  const believed = { nodes: { epoch: 2 }, ...later, wrong: { decisions: 9, ...offBy(900n) }, isMoved: true };
+  t.regex(
+    told('move-reference', { nodes: { epoch: 2 } }, believed),
+    /^misled: .* believe a wrong time.* \+900 ms/,
+  );
   const held = { nodes: { epoch: 2, clock: 'held' }, honest: { mayIssue: false } } as const;
   t.regex(told('move-reference', held), /^stopped: .* noticed .* wait for a person/);
 });

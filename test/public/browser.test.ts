@@ -1,38 +1,24 @@
 /** Both pages as files on a disk, in a real browser without a network. */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { delimiter, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { chromium } from 'playwright-core';
 import { statusPage } from '../../src/public/pages.js';
+import { barriersOf, startBrowser } from '../browser.js';
 import { directoryFor } from '../directory-for.js';
 import { taactl } from '../taactl/run.js';
 import { fixture } from '../verify/fixtures.js';
 import { signingCluster } from './signed-status.js';
 
 const PATIENCE_MS = 100_000;
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-
-function chromiumOnPath(): string {
-  const found = (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .map((folder) => join(folder, 'chromium'))
-    .find(existsSync);
-  if (found === undefined) throw new Error('chromium is not on PATH: apt-get install chromium');
-  return found;
-}
 
 test('a browser verifies the golden evidence and a status from a disk, and sends nothing', async (t) => {
   t.timeout(3 * PATIENCE_MS);
   const directory = directoryFor(t, 'taa-pages-');
   const [verifier, index] = [join(directory, 'verify.html'), join(directory, 'index.html')];
   t.is((await taactl(['cert', 'page', '--out', verifier])).code, 0);
-  const browser = await chromium.launch({
-    executablePath: chromiumOnPath(),
-    args: ['--host-resolver-rules=MAP * ~NOTFOUND'],
-  });
+  const browser = await startBrowser();
   t.teardown(() => browser.close());
   const page = await browser.newPage({ offline: true, locale: 'en-GB' });
   page.setDefaultTimeout(PATIENCE_MS);
@@ -41,8 +27,6 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   page.on('console', (line) => remarks.push(line.text()));
   page.on('pageerror', (error) => remarks.push(error.message));
   const says = (words: string) => page.locator('main').getByText(words).first().waitFor();
-  const barriers = () =>
-    page.evaluate(`${axe}; axe.run().then(({ violations }) => violations.map(({ id }) => id))`);
 
   await page.goto(pathToFileURL(verifier).href);
   const chosen = page.getByLabel('Choose files');
@@ -55,7 +39,7 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   });
   await says('The clock was vouched for, and the TSA was permitted to issue');
   await says('JP, Example TSA, Unit 1');
-  t.deepEqual(await barriers(), []);
+  t.deepEqual(await barriersOf(page), []);
   await page.getByRole('button', { name: 'Remove: <img src=x>' }).click();
   const other = JSON.stringify([...readFileSync(fixture('formats/members-genesis.cbor'))]);
   await page.evaluate(`const dataTransfer = new DataTransfer();
