@@ -168,6 +168,8 @@ export interface WorldDescription {
   readonly wide: boolean;
   /** Disks are lost whether the cluster can do without them or not: it may stop for good, but must not lie. */
   readonly beyond: boolean;
+  /** Somebody gives orders about subscribers, interruptions and the register. */
+  readonly clerk?: true;
 }
 
 const moreFaults: readonly FaultKind[] = [
@@ -369,6 +371,13 @@ export function describeBeyond(seed: number): WorldDescription {
   });
   return { ...world, beyond: true, faults: [...world.faults, ...lost].sort((a, b) => a.at - b.at) };
 }
+
+export const describeWithClerk = (seed: number): WorldDescription => ({
+  ...describe(seed),
+  born: SUPPORTED_VERSION,
+  approvals: false,
+  clerk: true,
+});
 
 function drawOrders(prng: Prng, nodes: number, faultMs: number): Intention[] {
   const orders: Intention[] = [];

@@ -169,6 +169,10 @@ export class SimulatedDisk {
     return (origin === null || origin.next === null) && (image === null || hasTree(this.#ledger, image.size));
   }
 
+  hasBody(hash: Uint8Array): boolean {
+    return this.#ledger.bodies.has(hexOf(hash));
+  }
+
   /** Found at the next start; nothing can replace it. */
   rotWitness(): void {
     this.#witnessRotten = true;

@@ -31,6 +31,7 @@ import type { NodeMutation } from './simulated-node.js';
 import { SimulatedNode } from './simulated-node.js';
 import type { Said } from './tsa.js';
 import { PATIENCE, RETRY, SimulatedTsa } from './tsa.js';
+import { Clerk, demandErasures, wrongBodies } from './clerk.js';
 import { Operator } from './operator.js';
 import { Quorums } from './quorums.js';
 import { MS, S } from './units.js';
@@ -116,6 +117,7 @@ export class World {
   readonly #faults: Faults;
   readonly #quorums: Quorums;
   readonly #operator: Operator;
+  readonly #clerk: Clerk;
   #certificates = 0;
   #reads = 0;
 
@@ -163,6 +165,7 @@ export class World {
       lost: (victim) => this.#operator.lost(victim),
     });
     this.#makeClients();
+    this.#clerk = new Clerk(this.#scheduler, new Prng(description.seed ^ 0xc1e4), this.#nodes);
     this.#operator = new Operator(
       {
         scheduler: this.#scheduler,
@@ -205,7 +208,7 @@ export class World {
   }
 
   #events(): Record<string, number> {
-    const counts: Record<string, number> = { ...this.#operator.accepted };
+    const counts: Record<string, number> = { ...this.#operator.accepted, ...this.#clerk.accepted };
     const installs = this.#nodes.reduce((sum, node) => sum + node.installs, 0);
     const repairs = this.#nodes.reduce((sum, node) => sum + node.repairs, 0);
     const { peers, reference } = this.#evidence.confirmed;
@@ -228,6 +231,7 @@ export class World {
     this.#register();
     for (const tsa of this.#tsas) tsa.start();
     for (const writer of this.#writers) writer.start();
+    if (this.description.clerk === true) this.#clerk.start();
     if (readEveryMs > 0) this.#readEvery(readEveryMs * MS);
     this.#faults.plan(faults);
     const pace = this.description.wide ? WIDE_PACE : 1;
@@ -269,6 +273,9 @@ export class World {
     this.#demandMembers();
     this.#demandEquality();
     this.#demandDurability();
+    const isErased = (): boolean => this.#healthy.every((node) => wrongBodies(node).length === 0);
+    this.#runWhile(() => !isErased(), this.#scheduler.now + pace * CONVERGES_WITHIN);
+    demandErasures(this.#healthy);
   }
 
   /** In one world of twelve there was no change of leader while the faults lasted: force one. */
@@ -494,6 +501,7 @@ export class World {
     this.#trace('world', 'heals');
     this.#faults.heal();
     this.#operator.rest();
+    this.#clerk.rest();
     // Operators look at the clocks that wait for them, and at the TSA whose time the reference has left.
     this.#operatorsLook();
     const honest = this.#tsas[0];
