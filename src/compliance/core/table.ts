@@ -102,7 +102,10 @@ export interface Task {
   readonly rows: readonly string[];
 }
 
-/** Each thing that is not green once, red first. The TAA policy comes last of those: it states what the others set. */
+/** After a change of the policy, other remedies may need a second signature. The TAA policy states what the others set. */
+const DONE_LAST = ['taactl policy change', 'taactl practice'];
+
+/** Each thing that is not green once, red first, in the order in which it is best done. */
 export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
   const tasks = new Map<string, Task>();
   for (const { id, findings } of rows)
@@ -111,6 +114,8 @@ export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
       tasks.set(key, { finding, rows: [...(tasks.get(key)?.rows ?? []), id] });
     }
   const rank = ({ finding: { colour, remedy } }: Task): number =>
-    colour === 'amber' ? 2 : Number(remedy.some((line) => line.startsWith('taactl practice')));
+    colour === 'amber'
+      ? DONE_LAST.length
+      : DONE_LAST.findLastIndex((start) => remedy.some((line) => line.startsWith(start)));
   return [...tasks.values()].sort((a, b) => rank(a) - rank(b));
 }

@@ -21,6 +21,7 @@ import { secondsOf, type PastRecord } from '../past.js';
 import { entriesAt, opening } from './register.js';
 
 const REGISTER_ADMIN = 'taactl person register ADMIN_CERTIFICATE';
+const READ_AS_AUDITOR = 'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY';
 
 export const severalSign = sinceVersion6((scene) => {
   const { policy, people } = scene.facts;
@@ -54,7 +55,7 @@ export const readFromOutside = sinceVersion6(({ facts, past, now }) => {
   if (auditors.length === 0)
     return [
       red('no auditor is registered', '監査人が登録されていません', {
-        remedy: ['taactl person register AUDITOR_CERTIFICATE'],
+        remedy: ['taactl person register AUDITOR_CERTIFICATE', READ_AS_AUDITOR],
       }),
     ];
   const [last] = auditors
@@ -62,7 +63,7 @@ export const readFromOutside = sinceVersion6(({ facts, past, now }) => {
     .sort((a, b) => b.leaf - a.leaf);
   const more = {
     records: [last],
-    remedy: ['taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY'],
+    remedy: [READ_AS_AUDITOR],
   };
   return [
     last === undefined || now - last.time > YEAR
@@ -241,6 +242,7 @@ export const survivesSiteLoss: Check = (scene) => {
 };
 
 const BACKUP = 'taad backup --config /etc/taad/taad.yaml --to DIR';
+const BACKUP_WITH_KEYS = `${BACKUP} --keys-passphrase-file FILE`;
 const BACKUP_AGE = { amber: 7 * DAY, red: 14 * DAY };
 
 /** Every node has the whole log, so the backup of one is enough; keys each has its own. */
@@ -252,7 +254,12 @@ export const backedUp = sinceVersion6((scene) => {
     .flatMap(({ id }) => lastOfNode(id) ?? [])
     .sort((a, b) => until(b) - until(a));
   if (newest === undefined)
-    return [red('no backup is on record', 'バックアップの記録がありません', { remedy: [BACKUP] })];
+    return votersOf(scene).map(({ id, site }) =>
+      red(`${id}: no backup is on record`, `${id}：バックアップの記録がありません`, {
+        site,
+        remedy: [BACKUP_WITH_KEYS],
+      }),
+    );
   const [age, date] = [now - until(newest), dateOf(until(newest))];
   const colour = age > BACKUP_AGE.red ? 'red' : age > BACKUP_AGE.amber ? 'amber' : 'green';
   return [
@@ -264,7 +271,7 @@ export const backedUp = sinceVersion6((scene) => {
     ),
     ...votersOf(scene).map(({ id, site }) => {
       const record = lastOfNode(id);
-      const more = { site, records: [record], remedy: [`${BACKUP} --keys-passphrase-file FILE`] };
+      const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };
       return record?.fields.bool('keysCopied') === true
         ? green(
             `${id}: an encrypted copy of its keys was made`,

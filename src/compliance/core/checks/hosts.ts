@@ -77,6 +77,7 @@ export const keysEncrypted = byReport(({ keys }) =>
           remedy: [
             'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000 -in KEY -out ENCRYPTED',
             RESTART,
+            REPORT_NOW,
           ],
         },
       ),

@@ -26,6 +26,7 @@ const commands: Readonly<Partial<Record<EntryKind, readonly string[]>>> = {
   'taa-policy': [
     'taactl practice draft --out DIR',
     'taactl practice publish DIR --url URL --responsible NAME',
+    'taactl practice export --out DIR',
   ],
   'drill-restore': ['taactl drill restore --from DIR'],
   'drill-stop': ['taactl drill stop DEVICE'],
