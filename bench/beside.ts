@@ -12,7 +12,7 @@ import { TaaTarget } from './taa-target.js';
 
 const USAGE = '--checkout DIRECTORY, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
 /** Code is slower until V8 has compiled it. */
-const WARM_MS = 10_000;
+export const WARM_MS = 10_000;
 
 type Figures = Readonly<Record<string, number>>;
 
@@ -27,11 +27,7 @@ export async function beside(args: readonly string[]): Promise<void> {
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
   const targets: TaaTarget[] = [];
-  const appends = async (target: TaaTarget, warmMs = runMs / 4): Promise<Figures> => {
-    await target.followLeader();
-    const { opsPerSecond, p50Ms } = await closedLoop(target, concurrency, { warmMs, runMs });
-    return { opsPerSecond, p50Ms };
-  };
+  const appends = appendsOf(concurrency, runMs);
   try {
     const own = await TaaTarget.start(join(directory, 'this'));
     targets.push(own);
@@ -52,8 +48,16 @@ export async function beside(args: readonly string[]): Promise<void> {
   }
 }
 
+export const appendsOf =
+  (concurrency: number, runMs: number) =>
+  async (target: TaaTarget, warmMs = runMs / 4): Promise<Figures> => {
+    await target.followLeader();
+    const { opsPerSecond, p50Ms } = await closedLoop(target, concurrency, { warmMs, runMs });
+    return { opsPerSecond, p50Ms };
+  };
+
 /** Medians of each figure, and of its ratio within a round. */
-async function inTurns(
+export async function inTurns(
   own: TaaTarget,
   other: TaaTarget,
   rounds: number,
@@ -76,7 +80,7 @@ async function inTurns(
 }
 
 /** Of a follower, from the start of its process until it is ready. */
-async function restart({ cluster }: TaaTarget): Promise<Figures> {
+export async function restart({ cluster }: TaaTarget): Promise<Figures> {
   const { leader } = (await cluster.status()).value;
   const name = cluster.names.find((one) => one !== leader) ?? leader;
   await cluster.process(name).stop();

@@ -16,6 +16,7 @@ import { failover } from './failover.js';
 import { indexes } from './indexes.js';
 import { memory } from './memory.js';
 import { month } from './month.js';
+import { register } from './register.js';
 import { replicate } from './replicate.js';
 import { steady } from './steady.js';
 
@@ -30,6 +31,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   indexes,
   memory,
   month,
+  register,
   replicate,
   steady,
 };

@@ -3,6 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledger } from '../src/audit/ledger.js';
 import type { LedgerImage } from '../src/audit/storage.js';
+import type { FindRecords } from '../src/compliance/gather.js';
+import { recordFinder } from '../src/host/compliance-watch.js';
 import { NodeHistory } from '../src/host/node-history.js';
 import { indexedLog } from '../src/report/indexed.js';
 import type { ReportLog } from '../src/report/derive.js';
@@ -50,6 +52,10 @@ export class MonthDirectory {
       this.history,
       ledger.size,
     );
+  }
+
+  get find(): FindRecords {
+    return recordFinder(this.#ledger, this.history);
   }
 
   async append(leaves: readonly Uint8Array[]): Promise<void> {

@@ -5,7 +5,11 @@
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { deserialize } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
+import type { ClusterFacts } from '../src/compliance/core/cluster-facts.js';
+import { schemes } from '../src/compliance/core/schemes/index.js';
+import { gatherTable } from '../src/compliance/gather.js';
 import { ReportRenderer } from '../src/host/report-renderer.js';
 import { deriveReport } from '../src/report/derive.js';
 import { withoutNames } from '../src/report/rendering/names.js';
@@ -20,6 +24,7 @@ export interface MonthOrder {
   /** TAI, decimal. */
   readonly from: string;
   readonly to: string;
+  readonly facts: ClusterFacts;
 }
 
 export type MonthResult = Awaited<ReturnType<typeof measure>>;
@@ -35,7 +40,8 @@ async function measure(order: MonthOrder) {
     await directory.caughtUp();
     // First, so that nothing is compiled or cached for it yet.
     const made = await report(directory, order);
-    return { ...(await questions(directory, order)), ...made };
+    const table = await compliance(directory, order);
+    return { ...(await questions(directory, order)), ...made, ...table };
   } finally {
     await directory.close();
   }
@@ -70,6 +76,17 @@ async function questions({ history }: MonthDirectory, { device, from, to }: Mont
   };
 }
 
+/** The table of the criteria, with all that it asks of the log. ./register.ts has what the command takes around that. */
+async function compliance({ find }: MonthDirectory, { facts }: MonthOrder) {
+  const times: number[] = [];
+  for (let asked = 0; asked < QUESTIONS; asked++) {
+    const begun = performance.now();
+    await gatherTable(schemes['japan-taa'], facts, find);
+    times.push(performance.now() - begun);
+  }
+  return { complianceMs: rounded(median(times)), slowestComplianceMs: rounded(Math.max(...times)) };
+}
+
 async function report({ log }: MonthDirectory, order: MonthOrder) {
   const pauses = monitorEventLoopDelay({ resolution: 1 });
   pauses.enable();
@@ -94,7 +111,7 @@ const file = process.env['TAA_BENCH_MONTH_FILE'];
 
 if (isMainThread && file !== undefined)
   process.on('SIGUSR2', () => {
-    void measure(JSON.parse(readFileSync(file, 'utf8')) as MonthOrder).then((result) => {
+    void measure(deserialize(readFileSync(file)) as MonthOrder).then((result) => {
       writeFileSync(`${file}.new`, JSON.stringify(result));
       renameSync(`${file}.new`, `${file}.result`);
     });

@@ -5,6 +5,7 @@
 
 import { randomBytes, randomInt } from 'node:crypto';
 import { decode, encode, type CborMap, type CborValue } from '../src/base/cbor.js';
+import { factsOf, type ClusterFacts } from '../src/compliance/core/cluster-facts.js';
 import { at, MonthLog } from '../test/report/month-log.js';
 
 export const MONTH = '2026-11';
@@ -23,6 +24,8 @@ export class MonthRecords {
   readonly devices: readonly string[];
   /** Of each device. */
   readonly audits: number;
+  /** The state, as the table of the criteria needs it. */
+  readonly facts: ClusterFacts;
   readonly #before: readonly Uint8Array[];
   readonly #after: readonly Uint8Array[];
   readonly #samples = new Map<CborValue | undefined, CborMap>();
@@ -47,6 +50,7 @@ export class MonthRecords {
     const size = leaves.length;
     log.synchronised('n1', '2026-12-02');
     this.#after = leaves.slice(size);
+    this.facts = factsOf(log.cluster.authority, false);
   }
 
   /** The whole log, a round of audits at a time. */

@@ -1,11 +1,12 @@
 /**
- * One device's month in a log of millions of records: how long its audits take to find, how long its report takes, what the leader of a
+ * One device's month in a log of millions of records: how long its audits take to find, how long its report and the table of the criteria take, what the leader of a
  * cluster feels of that, and how much disk the history needs.
  */
 
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { serialize } from 'node:v8';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAN_TIMING } from '../src/raft/timing.js';
 import { historyIn } from '../src/store/index.js';
@@ -48,6 +49,7 @@ export async function month(args: readonly string[]): Promise<void> {
     const result = await inLeader(directory, {
       ...{ directory: data, device: records.devices[0] as string, subscriber: SUBSCRIBER },
       ...{ month: parseMonth(MONTH) as number, from: String(period.from), to: String(period.to) },
+      facts: records.facts,
     });
     if (result.rows !== records.audits || result.certified !== records.audits)
       throw new BenchError(
@@ -95,7 +97,7 @@ const bytesIn = (directory: string): number =>
 /** Has the leader of a new cluster carry out the order (./month-probe.ts), and watches the cluster meanwhile. */
 async function inLeader(directory: string, order: MonthOrder) {
   const file = join(directory, 'order');
-  writeFileSync(file, JSON.stringify(order));
+  writeFileSync(file, serialize(order));
   const probe = new URL('month-probe.js', import.meta.url).href;
   const cluster = await startCluster({
     directory: join(directory, 'cluster'),

@@ -36,17 +36,21 @@ type Look = () => { readonly facts: ClusterFacts; readonly find: FindRecords };
 
 export const lookAt =
   (core: NodeCore, history: NodeHistory): Look =>
-  () => {
-    const end = core.ledger.size;
-    const find: FindRecords = async (question) => {
-      const { leaves } = await history.records({ ...question, end, newest: true });
-      const found = [];
-      for (const index of leaves)
-        found.push({ index, leaf: await asked<Uint8Array>((done) => core.ledger.leaf(index, done)) });
-      return found;
-    };
-    return { facts: factsOf(core.authority, core.options.genesis.lab), find };
+  () => ({
+    facts: factsOf(core.authority, core.options.genesis.lab),
+    find: recordFinder(core.ledger, history),
+  });
+
+export function recordFinder(ledger: NodeCore['ledger'], history: NodeHistory): FindRecords {
+  const end = ledger.size;
+  return async (question) => {
+    const { leaves } = await history.records({ ...question, end, newest: true });
+    const found = [];
+    for (const index of leaves)
+      found.push({ index, leaf: await asked<Uint8Array>((done) => ledger.leaf(index, done)) });
+    return found;
   };
+}
 
 export class ComplianceWatch {
   readonly #look: Look;
