@@ -1,7 +1,4 @@
-/**
- * Backups of real nodes while a TSA is audited, and the three drills. A site burns, and its successor begins with a backup; then every
- * site is lost, and the authority goes on from a backup and the keys in it.
- */
+/** Backups of real nodes while a TSA is audited. Every site is lost, and the authority goes on from a backup and the keys in it. */
 
 import { execFile } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,13 +6,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
-import { runTaactl } from '../../cmd/taactl/program.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import type { VerifiedCertificate } from '../../src/sdk/index.js';
 import { directoryFor } from '../directory-for.js';
-import { commandLine, connection } from './command-line.js';
-import { newNode } from './new-node.js';
+import { commandLine } from './command-line.js';
 import { until } from './until.js';
 
 async function taad(...args: string[]): Promise<string> {
@@ -24,7 +19,7 @@ async function taad(...args: string[]): Promise<string> {
   return stderr + stdout;
 }
 
-test('a backup gives a new member its beginning, and brings the authority back when every site is lost', async (t) => {
+test('a backup brings the authority back when every site is lost', async (t) => {
   t.timeout(10 * 60_000);
   const directory = directoryFor(t, 'taa-backups-');
   const at = (...names: string[]): string => join(directory, ...names);
@@ -64,65 +59,18 @@ test('a backup gives a new member its beginning, and brings the authority back w
   const failed = await run(...drill, '--keys', ...safes.slice(1));
   t.regex(failed.err, /FAILED: .*2 voters at 2 sites, not only of osaka\n.*add --entry 2\n/);
   await admin(...drill, '--keys', ...safes, '--entry', '2');
-  await admin('drill', 'stop', 'tsa');
-  let asked = '';
-  const watching = runTaactl(
-    {
-      arguments: ['drill', 'site-loss', 'fukuoka', ...connection(cluster.files.administrator, ports)],
-      version: '',
-    },
-    {
-      stdout: { write: () => true },
-      stderr: { write: (text) => (asked += text) },
-      environment: {},
-      interrupted: () => new AbortController().signal,
-    },
-  );
-  await until('the request to cut', () => /Cut fukuoka off|taactl:/.test(asked));
-  await cluster.process('fukuoka').kill();
-  await until('the request to bring it back', () => /Bring fukuoka back|taactl:/.test(asked));
-  await cluster.startNode('fukuoka');
-  t.is(await watching, 0, asked);
-  const { entries } = JSON.parse(await admin('register', 'list', '--all', '-o', 'json')) as {
-    entries: readonly { kind: string; stage: string; standing: string; documents: readonly unknown[] }[];
-  };
-  t.deepEqual(
-    entries
-      .filter(({ kind }) => kind.startsWith('drill'))
-      .map(({ kind, stage, standing, documents }) => `${kind} ${stage} ${standing} ${documents.length}`),
-    ['drill-restore held closed 2', 'drill-stop held closed 1', 'drill-site-loss held closed 1'],
-  );
-
-  await cluster.process('fukuoka').kill();
-  ports.delete('fukuoka');
-  const successor = await newNode(cluster, 'fukuoka-2', 'fukuoka', ['tokyo', 'osaka']);
-  t.regex(await taad('restore', ...config('fukuoka-2'), '--from', at('backup-osaka')), /is a new member/);
-  await admin(
-    'node',
-    'replace',
-    'fukuoka',
-    successor.memberFile,
-    '--address',
-    successor.address,
-    '--reason',
-    'fire',
-  );
-  const joined = successor.process();
-  t.teardown(() => joined.kill());
-  await joined.ready();
-  await until('the attested change', async () => {
-    const { membership } = JSON.parse(await admin('node', 'list', '-o', 'json')) as {
-      membership: { version: string; attested: boolean };
-    };
-    return membership.version === '1' && membership.attested;
+  t.like(JSON.parse(await admin('register', 'show', '2', '-o', 'json')), {
+    ...{ kind: 'drill-restore', stage: 'held', standing: 'closed' },
+    documents: [{ name: 'protocol-1.txt' }, { name: 'protocol-2.txt' }],
   });
+
   await backUp('tokyo');
   const before = certificates.length;
   await until('certificates that no backup has', () => certificates.length > before + 1);
 
   await tsa.close();
-  await Promise.all([joined, cluster.process('tokyo'), cluster.process('osaka')].map((node) => node.kill()));
-  ports.delete('osaka');
+  await Promise.all(cluster.names.map((node) => cluster.process(node).kill()));
+  for (const node of ['osaka', 'fukuoka']) ports.delete(node);
   for (const name of ['data', 'keys']) rmSync(at('nodes/tokyo', name), { recursive: true });
   cpSync(at('backup-tokyo/keys/tokyo'), at('nodes/tokyo/keys'), { recursive: true });
   const model = parse(readFileSync(at('nodes/tokyo/taad.yaml'), 'utf8')) as object;

@@ -1,87 +1,203 @@
-/** Day 1 of a new TAA, by the remedies of its table; then an examiner gets the export, and a copy gives the same table. */
+/**
+ * Day 1 of a new TAA, by the remedies of its table alone. Then a site burns down, a certificate of a building expires, an examiner gets
+ * the export, and a copy gives the same table.
+ */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import { encodeManifest, summaryOf } from '../../src/compliance/core/manifest.js';
 import type { jsonOf } from '../../src/compliance/core/table-json.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import { freePorts } from '../../src/lab/ports.js';
 import type { TsaClient } from '../../src/sdk/index.js';
-import { taactl, type Ran } from '../taactl/run.js';
-import { commandLine } from './command-line.js';
+import { MailServer } from '../host/mail-server.js';
+import { readMail } from '../host/read-mail.js';
+import { taactl } from '../taactl/run.js';
+import { newNode } from './new-node.js';
+import { Newcomer } from './remedies.js';
+import { until } from './until.js';
 
 type Table = ReturnType<typeof jsonOf>;
 
+interface Listed {
+  readonly number: number;
+  readonly kind: string;
+  readonly stage: string;
+  readonly standing: string;
+  readonly documents: readonly { readonly hash: string }[];
+}
+
+const DAY_MS = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'compliance-'));
+const mailDirectory = mkdtempSync(join(tmpdir(), 'compliance-mail-'));
 const file = (name: string): string => join(directory, name);
-const today = new Date().toISOString().slice(0, 10);
 let cluster: LabCluster;
 let tsa: TsaClient;
-let admin: (...args: string[]) => Promise<Ran>;
+let person: Newcomer;
+let mail: MailServer;
 
-test.before(async () => {
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
-  admin = commandLine(cluster);
-  tsa = cluster.connectTsa(await cluster.register('tsa'));
+/** The web server of the TAA. A node that came before the page would ask again only after a minute. */
+const web = createServer((_request, response) => {
+  const page = file('site/index.html');
+  until('the page', () => existsSync(page)).then(
+    () => response.end(readFileSync(page)),
+    () => response.destroy(),
+  );
+});
+
+test.before(async (t) => {
+  t.timeout(10 * 60_000);
+  const [smtpPort = 0, webPort = 0] = await freePorts(2);
+  mail = new MailServer(mailDirectory, smtpPort);
+  await Promise.all([mail.start(), once(web.listen(webPort, '127.0.0.1'), 'listening')]);
+  const smtp = { server: `127.0.0.1:${smtpPort}`, tls: 'none', sender: 'notices@taa.example' };
+  const notices = { smtp, staff: [{ name: 'second', email: 'ops@taa.example' }] };
+  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY, notices });
+  const client = await cluster.register('tsa');
+  tsa = cluster.connectTsa(client);
+  tsa.on('error', () => undefined);
+  person = new Newcomer(cluster, directory, client.device, `http://127.0.0.1:${webPort}/`);
   await tsa.permitted(120_000);
 });
 
 test.after.always(async () => {
   await (tsa as TsaClient | undefined)?.close();
+  await (person as Newcomer | undefined)?.stopAll();
   await (cluster as LabCluster | undefined)?.close();
-  rmSync(directory, { recursive: true, force: true });
+  await (mail as MailServer | undefined)?.stop();
+  web.close();
+  for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
 });
 
-async function rowOf(id: string, run = admin): Promise<Table['rows'][number]> {
-  const ran = await run('compliance', 'status', id, '-o', 'json');
-  const [row] = ran.out === '' ? [] : (ran.json() as unknown as Table).rows;
-  if (row === undefined) throw new Error(ran.err);
-  return row;
-}
+const tableNow = async (...rows: string[]): Promise<Table> =>
+  (await person.as()('compliance', 'status', ...rows, '-o', 'json')).json() as unknown as Table;
 
-async function until(isSo: () => Promise<boolean>): Promise<boolean> {
-  for (const end = Date.now() + 120_000; Date.now() < end;) {
-    if (await isSo()) return true;
-    await delay(300);
-  }
-  return false;
-}
+const entriesOf = async (...filter: string[]): Promise<readonly Listed[]> =>
+  (
+    JSON.parse(await person.taactl(['register', 'list', '--all', ...filter, '-o', 'json'])) as {
+      entries: Listed[];
+    }
+  ).entries;
 
-test.serial('papers, daily reports and a stop drill turn their rows green', async (t) => {
-  const first = await admin('compliance', 'status');
+test.serial('on day 1 nearly all is red, and the printed remedies mend it', async (t) => {
+  t.timeout(15 * 60_000);
+  const first = await person.as()('compliance', 'status');
   t.is(first.code, 1, first.err);
   t.regex(first.out, /^F5 .* - +RED +RED +RED/m);
-  t.regex(first.out, /taactl compliance papers > papers\.csv/);
-  t.is((await admin('compliance', 'status', 'O11')).code, 2);
-  for (const node of cluster.names) process.kill(cluster.process(node).pid, 'SIGHUP');
+  t.true((await tableNow()).counts.red >= 70);
+  t.is((await person.as()('compliance', 'status', 'O11')).code, 2);
 
-  writeFileSync(file('<i>検査 済証.txt'), 'inspected\nand found in order\n');
-  const list = (await admin('compliance', 'papers')).out;
-  writeFileSync(
-    file('papers.csv'),
-    list.replaceAll(',,,,\r\n', `,administrator,${today},,<i>検査 済証.txt\r\n`),
+  const begun = performance.now();
+  const rounds = await person.followRemedies();
+  const { counts } = await tableNow();
+  const seconds = Math.round((performance.now() - begun) / 1000);
+  t.log(`${person.typed.length} commands in ${rounds} rounds and ${seconds} s: ${JSON.stringify(counts)}`);
+  t.true(counts.green >= 78, JSON.stringify(counts));
+
+  const drills = (await entriesOf()).filter(({ kind }) => kind.startsWith('drill'));
+  t.deepEqual(drills.map(({ kind, stage, standing }) => `${kind} ${stage} ${standing}`).sort(), [
+    'drill-restore held closed',
+    'drill-site-loss held closed',
+    'drill-stop held closed',
+  ]);
+  const protocol = drills.find(({ kind }) => kind === 'drill-stop')?.documents[0]?.hash ?? '';
+  await person.taactl(['document', 'get', protocol, '--out', file('protocol.txt')]);
+  t.regex(
+    readFileSync(file('protocol.txt'), 'utf8'),
+    /stop order is on.*has signed.*released.*audit again.*emergency stop is on.*has signed.*released.*audit again/s,
   );
-  const imported = await admin('register', 'import', file('papers.csv'));
-  t.is(imported.code, 0, imported.err);
-  t.deepEqual((await rowOf('F5')).sites, { fukuoka: 'green', osaka: 'green', tokyo: 'green' });
-
-  const [drill = ''] = (await rowOf('T3')).findings[0]?.remedy ?? [];
-  const held = await admin(...drill.split(' ').slice(1));
-  t.is(held.code, 0, held.err);
-  t.true(await until(async () => (await rowOf('T3')).colour === 'green'));
-
-  t.true(await until(async () => (await rowOf('T2')).colour === 'green'));
-  t.regex((await rowOf('O10.2')).findings[0]?.says.en ?? '', /in the clear/);
-  t.is((await rowOf('T1')).colour, 'amber');
 });
+
+test.serial(
+  'a site burns down, its successor begins with a backup, and the remedies mend the rest',
+  async (t) => {
+    t.timeout(15 * 60_000);
+    await person.node('fukuoka').kill();
+    rmSync(file('cluster/nodes/fukuoka'), { recursive: true });
+    for (const known of [person.nodes, person.ports]) known.delete('fukuoka');
+    const successor = await newNode(cluster, 'fukuoka-2', 'fukuoka', ['tokyo', 'osaka']);
+    const configuration = file('cluster/nodes/fukuoka-2/taad.yaml');
+    await person.encryptKeys(configuration, ['pkcs8', '-topk8', '-v2', 'aes-256-cbc', '-iter', '600000']);
+    t.regex(
+      await person.taad('restore', '--config', configuration, '--from', file('backup-osaka')),
+      /is a new member/,
+    );
+    const place = [successor.memberFile, '--address', successor.address];
+    await person.taactl(['node', 'replace', 'fukuoka', ...place, '--reason', 'fire']);
+    person.nodes.set('fukuoka-2', successor.process());
+    await person.node('fukuoka-2').ready();
+    person.ports.set('fukuoka-2', successor.ports);
+    await until('the attested change', async () => {
+      const { membership } = JSON.parse(await person.taactl(['node', 'list', '-o', 'json'])) as {
+        membership: { version: string; attested: boolean };
+      };
+      return membership.version === '1' && membership.attested;
+    });
+
+    const before = person.typed.length;
+    await person.followRemedies();
+    t.regex(person.typed.slice(before).join('\n'), /register open key-destruction/);
+    const documentsOf = (node: string) =>
+      readdirSync(file(`cluster/nodes/${node}/data/documents`))
+        .sort()
+        .join();
+    await until('every document at the new site', () => documentsOf('fukuoka-2') === documentsOf('tokyo'));
+  },
+);
+
+test.serial(
+  'the certificate of a building turns amber, then red, with a word to the person responsible',
+  async (t) => {
+    t.timeout(15 * 60_000);
+    const [paper] = await entriesOf('--kind', 'fire-alarm', '--site', 'osaka');
+    const last = new Date(Date.now() + 2 * DAY_MS).toISOString().slice(0, 10);
+    await person.taactl([
+      'register',
+      'change',
+      String(paper?.number),
+      '--until',
+      last,
+      '--responsible',
+      'second',
+    ]);
+    const told = async (says: string): Promise<unknown> => {
+      await until(`a letter that says ${says}`, async () => {
+        for (const node of person.nodes.values()) node.signal('SIGHUP');
+        // It waits some seconds for the first letter.
+        for (let count = 1; ; count++)
+          if ((await mail.letters('ops', count)).some((letter) => readMail(letter).text.includes(says)))
+            return true;
+      });
+      return (await tableNow('F5')).rows[0]?.sites;
+    };
+    t.deepEqual(await told(`(osaka): expires on ${last}`), {
+      fukuoka: 'green',
+      osaka: 'amber',
+      tokyo: 'green',
+    });
+
+    await tsa.close();
+    await person.stopAll();
+    cluster.reference.setOffset(BigInt(4 * DAY_MS) * 1_000_000n);
+    await Promise.all([...person.nodes.keys()].map((name) => person.start(name)));
+    await until('the later day', async () => (await tableNow('F5')).rows[0]?.colour === 'red');
+    t.deepEqual(await told(`(osaka): expired on ${last}`), {
+      fukuoka: 'green',
+      osaka: 'red',
+      tokyo: 'green',
+    });
+  },
+);
 
 test.serial('an examiner changes one byte of the export, and is told where', async (t) => {
   const folder = file('export');
-  const auditor = commandLine(cluster, { holder: cluster.files.enrol('auditor', 'examiner') });
+  const auditor = person.as(person.auditor);
   const exported = await auditor('compliance', 'export', folder, '-o', 'json');
   t.is(exported.code, 0, exported.err);
   t.is((await auditor('compliance', 'export', folder)).code, 2);
@@ -126,18 +242,22 @@ test.serial('an examiner changes one byte of the export, and is told where', asy
 test.serial(
   'a copied directory gives the table of the running node, and an export that verifies',
   async (t) => {
-    await tsa.close();
-
-    const live = (await admin('compliance', 'status', '-o', 'json')).json() as unknown as Table;
+    await until('what the nodes say after their restart', async () => {
+      const { out } = await person.as()('compliance', 'status');
+      return out !== '' && !/no daily report|no node has examined|notices have waited/.test(out);
+    });
+    const live = await tableNow();
     await cluster.operator.call('GetCheckpoint', { minSize: live.size });
-    for (const node of cluster.names) await cluster.process(node).stop();
-    const copy = ['--data-dir', cluster.dataDirectory(cluster.names.at(-1) ?? '')];
+    await person.stopAll();
+    const copy = ['--data-dir', cluster.dataDirectory('osaka')];
     const copied = (await taactl(['compliance', 'status', ...copy, '-o', 'json'])).json() as unknown as Table;
-    // The clocks were compared again in between.
+    // The clocks were compared again in between, and a newer report may say the same.
     const lasting = ({ rows }: Table) =>
       rows.map((row) => ({
         ...row,
-        findings: row.findings.filter(({ says }) => !/TAA clock − |^last |^starts/.test(says.en)),
+        findings: row.findings
+          .filter(({ says }) => !/TAA clock − |^last |^starts/.test(says.en))
+          .map((found) => ({ ...found, records: [] })),
       }));
     t.deepEqual(lasting(copied), lasting(live));
     t.is((await taactl(['compliance', 'export', file('again'), ...copy])).code, 0);
