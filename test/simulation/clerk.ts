@@ -66,15 +66,15 @@ export class Clerk {
         const scope = { of: 'subscriber', name: subscriber } as const;
         return { act: { command: 'suspendService', scope, from: null, until, reason } };
       }
-      case 'close':
-        if (open !== undefined) {
-          const { number: entry, kind, changed: after } = open;
-          return { act: { command: 'closeEntry', entry, kind, after, outcome: 'done', reason } };
-        }
+      case 'open': {
+        const entries = [{ kind: 'incident', fields: { subscribers: [subscriber] } }] as const;
+        return { act: { command: 'openEntry', entries } };
+      }
+      case 'close': {
+        const { number: entry = 0, kind = 'incident', changed: after = 0 } = open ?? {};
+        return { act: { command: 'closeEntry', entry, kind, after, outcome: 'done', reason } };
+      }
     }
-    return {
-      act: { command: 'openEntry', entries: [{ kind: 'incident', fields: { subscribers: [subscriber] } }] },
-    };
   }
 
   #contacts(replaces: Uint8Array | null): Given {
