@@ -30,7 +30,7 @@ export const isInserted = ({ sinceTai }: LeapEntry, instant: TaiNs): boolean =>
   instant >= sinceTai - NS_PER_S && instant < sinceTai;
 
 /** By how much the clocks of the nodes moved against one that knows no leap seconds, and just counts on. */
-export function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPassage): number {
+function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPassage): number {
   if (before.decided === null || after.decided === null) return Number.NaN;
   return Math.abs(offsetMsOf(after.decided) - offsetMsOf(before.decided));
 }

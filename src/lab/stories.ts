@@ -3,7 +3,7 @@
 import { leverPlaces, type Lever, type Story } from '../console/view/lab/api.js';
 import { placeOf } from '../console/view/lab/words.js';
 import { formatUtc } from '../time/utc-label.js';
-import { faultsOf, slipMsOf, type LeapPassage } from './leap-passage.js';
+import { faultsOf, type LeapPassage } from './leap-passage.js';
 import {
   allRunning,
   answering,
@@ -263,10 +263,10 @@ export function leapStory(passage: LeapPassage): Story {
   const faults = faultsOf(passage);
   if (faults.length > 0) return { ending: 'wrong', sentences: faults };
   const { table, leap, reading, certificates, refused } = passage;
-  const [nodes, slip] = [
-    listOf(answering(passage.before).map(({ name }) => name)),
-    slipMsOf(passage).toFixed(1),
-  ];
+  const nodes = listOf(answering(passage.before).map(({ name }) => name));
+  const [was, is] = [passage.before, passage.after].map(({ wrong }) =>
+    wrong.decided === null ? '–' : signedMs(wrong.decided),
+  );
   const offsets = [leap.taiMinusUtc - 1, leap.taiMinusUtc];
   const [earlier, later] = offsets.map((s) => certificates.filter((each) => each.taiMinusUtc === s).length);
   const sentences = [
@@ -276,8 +276,8 @@ export function leapStory(passage: LeapPassage): Story {
     },
     ...(reading === null ? [] : [readAt(placeOf(reading.node), formatUtc(reading.tai, table).slice(11, 21))]),
     {
-      en: `No clock was disrupted, because they count in TAI, which has no leap seconds: against a free-running clock they moved by ${slip} ms.`,
-      ja: `時計はうるう秒のない TAI で数えているため中断せず、自走する時計との差の変化は ${slip} ms でした。`,
+      en: `It disrupted no clock, because they count in TAI, which has no leap seconds: tsa-wrong, whose clock just counts on, was measured at ${was} before it and ${is} after it.`,
+      ja: `時計はうるう秒のない TAI で数えているため、うるう秒では中断しませんでした。自走する tsa-wrong の時計の測定値は、直前が ${was}、直後が ${is} です。`,
     },
     {
       en: `All certificates verify: ${earlier} before it with TAI − UTC = ${offsets[0]} s, ${later} after it with ${offsets[1]} s, and none from within it (audits refused there: ${refused}).`,
