@@ -18,6 +18,7 @@ import { durNs } from '../time/types.js';
 import { memberOf } from '../verify/membership.js';
 import type { Documents } from './documents.js';
 import type { Environment } from './environment.js';
+import { Erasures } from './erasures.js';
 import { knownMembership } from './born-membership.js';
 import { CatchUp, digestPace } from './catch-up.js';
 import { CaughtUp } from './caught-up.js';
@@ -100,6 +101,7 @@ export class Parts {
   readonly outcomes: Outcomes;
   readonly catchUp: CatchUp;
   readonly members: MembersKeeper;
+  readonly erasures = new Erasures();
 
   constructor(node: Foundation, beginning: Beginning, reactions: Reactions) {
     this.#node = node;

@@ -10,7 +10,6 @@ import { memberOf, votersOf } from '../verify/membership.js';
 import { ClockHandover } from './clock-handover.js';
 import { ClockWatch, type ClockChange } from './clock-watch.js';
 import { Denials, HOUR, type Denial } from './denials.js';
-import { Erasures } from './erasures.js';
 import { FormerRemoval } from './former-ledger.js';
 import { impairmentsOf } from './impairments.js';
 import { OwedEntry } from './owed-entry.js';
@@ -22,7 +21,6 @@ export class Upkeep {
   readonly #clockWatch: ClockWatch;
   readonly #clockHandover = new ClockHandover();
   readonly #publicationWatch = new PublicationWatch();
-  readonly #erasures = new Erasures();
   readonly #owedEntry = new OwedEntry();
   readonly #denials: Denials;
   /** Counted in the same way. */
@@ -61,7 +59,7 @@ export class Upkeep {
 
   look(): void {
     const { env, condition, clockWords, leapWatch, lastKnown, spool } = this.#node;
-    const { replica, publication, catchUp, caughtUp, raft, authority, testimony, members } =
+    const { replica, publication, catchUp, caughtUp, raft, authority, testimony, members, erasures } =
       this.#node.parts();
     const isLeader = raft.status().role === 'leader';
     const reading = env.clockReading();
@@ -77,7 +75,7 @@ export class Upkeep {
     replica.tick();
     const { names } = authority.register();
     catchUp.tick(isLeader, names.erasure?.index);
-    this.#erasures.look({
+    erasures.look({
       names,
       publishedSize: publication.publishedSize,
       isLedgerComplete: catchUp.ledgerComplete,

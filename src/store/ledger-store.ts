@@ -204,21 +204,26 @@ class Ledger implements OpenLedger {
     }
     if (index.length > 0) await this.#index.batch(await this.#numbered(index), false);
     if (image !== null) this.#image = image;
-    for (const hash of writes.erased ?? []) await this.#erase(bodyKey(hash));
+    if (writes.erased !== undefined) await this.#erase(writes.erased.map((hash) => bodyKey(hash)));
     if (writes.oldCheckpoints === true) return;
     for (const { size, note } of writes.checkpoints) this.#checkpoints.add(size, note, performance.now());
   }
 
   /**
    * A database only notes that a key is gone; a compaction removes its value. LevelDB spares the last level, so the value must lie in
-   * another table than that note.
+   * another table than that note. The keys go in order: a process that was killed in between left the value of the last one that is gone.
    */
-  async #erase(key: Uint8Array): Promise<void> {
-    if ((await readingLedger(this.#index.get(key))) === undefined) return;
-    const range = { gte: key, lt: Uint8Array.of(...key, 0) };
-    await this.#index.compact(range);
-    await this.#index.batch(await this.#numbered([{ type: 'del', key }]), false);
-    await this.#index.compact(range);
+  async #erase(keys: readonly Uint8Array[]): Promise<void> {
+    const compact = (key: Uint8Array): Promise<void> =>
+      this.#index.compact({ gte: key, lt: Uint8Array.of(...key, 0) });
+    const values = await readingLedger(this.#index.getMany(keys));
+    const lastGone = keys.findLast((_, at) => values[at] === undefined);
+    if (lastGone !== undefined) await compact(lastGone);
+    for (const key of keys.filter((_, at) => values[at] !== undefined)) {
+      await compact(key);
+      await this.#index.batch(await this.#numbered([{ type: 'del', key }]), false);
+      await compact(key);
+    }
   }
 
   /** After a gap the first write says, too, from which image the node goes on: what is replayed from there takes its place. */

@@ -9,6 +9,11 @@ import { concat, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { logIndex } from '../../src/raft/types.js';
 import { FILE_BYTES } from '../../src/store/journal/journal.js';
+import { openKeyValueStore } from '../../src/store/kv.js';
+import { openLedgerStore, UNGUARDED } from '../../src/store/ledger-store.js';
+import { bodyKey } from '../../src/store/ledger-values.js';
+import { levelEngine } from '../../src/store/level.js';
+import { memoryEngine } from '../../src/store/memory.js';
 import { Cluster, genesisOf, typesOf } from '../authority/cluster.js';
 import { directoryFor } from '../directory-for.js';
 import { backupStage } from '../host/backup-stage.js';
@@ -29,6 +34,7 @@ function naming(person: string, before: { readonly hash: Uint8Array } | null = n
 const erasure: Order = { command: 'eraseSubscriber', subscriber: 's-1', reason: 'asked for' };
 const former = naming('former');
 const present = naming('present', former);
+const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 const filesWith = (directory: string, text: string): readonly string[] =>
   readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
@@ -63,7 +69,17 @@ test('an erasure takes earlier and rejected contacts, and spares those in force,
   t.false(new Cluster({ ...genesisOf(), stateMachineVersion: 5 }).order('ada', erasure).accepted);
 });
 
-test('erased contacts leave the ledger and the consensus log of every node, also of one that was away', (t) => {
+/** Where a node has these contacts. */
+function placesOf(cluster: SmallCluster, { core, disk, life }: SmallNode, { hash, body }: typeof former) {
+  const places: string[] = [];
+  disk.ledger(life).readBody(hash, (_error, found) => found != null && places.push('ledger'));
+  cluster.run(S);
+  const log = disk.durableEntries.slice((core?.raft.status().firstIndex ?? 1) - 1);
+  const isInLog = log.some(({ payload }) => Buffer.from(payload).includes(Buffer.from(body)));
+  return isInLog ? [...places, 'log'] : places;
+}
+
+function clusterWithFormerContacts(): SmallCluster {
   // As in service: nothing would be trimmed for an hour, and then not the last 10,000 entries.
   const cluster = new SmallCluster(
     7,
@@ -71,18 +87,15 @@ test('erased contacts leave the ledger and the consensus log of every node, also
     makeGenesis(3, 'reference', 6),
   );
   cluster.begin();
-  const placesOf = ({ core, disk, life }: SmallNode, { hash, body }: typeof former): readonly string[] => {
-    const places: string[] = [];
-    disk.ledger(life).readBody(hash, (_error, found) => found != null && places.push('ledger'));
-    cluster.run(S);
-    const log = disk.durableEntries.slice((core?.raft.status().firstIndex ?? 1) - 1);
-    const isInLog = log.some(({ payload }) => Buffer.from(payload).includes(Buffer.from(body)));
-    return isInLog ? [...places, 'log'] : places;
-  };
   cluster.order(former.order, 1, former.detached);
   cluster.order(present.order, 2, present.detached);
   cluster.run(5n * S);
-  for (const node of cluster.nodes) t.deepEqual(placesOf(node, former), ['ledger', 'log']);
+  return cluster;
+}
+
+test('erased contacts leave the ledger and the consensus log of every node, also of one that was away', (t) => {
+  const cluster = clusterWithFormerContacts();
+  for (const node of cluster.nodes) t.deepEqual(placesOf(cluster, node, former), ['ledger', 'log']);
   const away = cluster.nodes.find((node) => node !== cluster.leader) as SmallNode;
   cluster.kill(away);
   cluster.order(erasure, 3);
@@ -90,10 +103,40 @@ test('erased contacts leave the ledger and the consensus log of every node, also
   cluster.boot(away);
   cluster.run(20n * S);
   for (const node of cluster.nodes) {
-    t.deepEqual(placesOf(node, former), [], node.id);
-    t.deepEqual(placesOf(node, present), ['ledger'], node.id);
+    t.deepEqual(placesOf(cluster, node, former), [], node.id);
+    t.deepEqual(placesOf(cluster, node, present), ['ledger'], node.id);
   }
   t.deepEqual(cluster.fatal, []);
+});
+
+test('erased contacts leave a consensus log that had to be repaired first', (t) => {
+  const cluster = clusterWithFormerContacts();
+  const node = cluster.nodes.find((one) => one !== cluster.leader) as SmallNode;
+  const leaf = cluster.order(erasure, 3);
+  cluster.until(() => node.published > leaf, 10n * S, 'the erasure is published');
+  node.core?.stop(() => cluster.kill(node));
+  cluster.until(() => node.core === null, 10n * S, 'it has stopped');
+  const until = node.disk.durableEntries.length;
+  node.suspect = { message: 'LOG_HOLE', repair: { until, finish: (done) => done(null) } };
+  cluster.boot(node);
+  cluster.run(20n * S);
+  t.true(cluster.notices.some((notice) => notice.startsWith(`${node.id} LOG_REPAIRED`)));
+  t.deepEqual(placesOf(cluster, node, former), []);
+  t.deepEqual(cluster.fatal, []);
+});
+
+test('a node that was killed when its database had only noted an erasure finishes it', async (t) => {
+  const path = directoryFor(t, 'taa-erasure-');
+  const [tree, index] = [await openKeyValueStore(memoryEngine()), await openKeyValueStore(levelEngine(path))];
+  t.teardown(() => index.close());
+  const ledger = await openLedgerStore({ tree, index }, UNGUARDED);
+  const bodies = [{ hash: former.hash, salt: former.bodySalt, bytes: former.body }];
+  await asked((done) => ledger.write({ ...nothing, bodies }, done));
+  await index.compact({ gte: Uint8Array.of(0), lt: Uint8Array.of(255) });
+  await index.batch([{ type: 'del', key: bodyKey(former.hash) }], false);
+  t.is(filesWith(path, 'former@').length, 1);
+  await asked((done) => ledger.write({ ...nothing, erased: [former.hash] }, done));
+  t.deepEqual(filesWith(path, 'former@'), []);
 });
 
 for (const engine of diskEngines)
@@ -112,7 +155,6 @@ for (const engine of diskEngines)
     ];
     for (const [at, payload] of payloads.entries())
       await persist(node.log, { hardState: hardState(1), entries: [entry(at + 1, 1, payload)] });
-    const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
     const bodies = [former, present].map(({ hash, body, bodySalt }) => ({
       hash,
       salt: bodySalt,
