@@ -88,10 +88,11 @@ function keyOf(spki: Uint8Array): Key | null {
       return curve !== undefined && algorithm.done ? { type: 'ec', curve, point: bits } : null;
     }
     case oids.rsaEncryption: {
+      if (!algorithm.done && algorithm.element(Tag.null).content.length > 0) return null;
       const numbers = DerReader.whole(bits, Tag.sequence);
       const next = (): bigint => bytesToNumberBE(numbers.element(Tag.integer).content);
       const key = { type: 'rsa', modulus: next(), exponent: next() } as const;
-      return numbers.done ? key : null;
+      return algorithm.done && numbers.done && key.modulus % 2n === 1n ? key : null;
     }
     default:
       return null;

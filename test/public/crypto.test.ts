@@ -9,7 +9,7 @@ import test from 'ava';
 import { allowList } from '../../src/base/allow-list.js';
 import { bytesOf, concat } from '../../src/base/bytes.js';
 import * as ofNode from '../../src/base/crypto.js';
-import { derNull, octetString, oid, sequence } from '../../src/base/der.js';
+import { bitString, derNull, integer, octetString, oid, sequence } from '../../src/base/der.js';
 import { oids } from '../../src/base/oids.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import * as ofBrowser from '../../src/public/crypto.js';
@@ -119,6 +119,32 @@ test('an RSA block with the right hash and something behind it is no signature',
     both('rsa-pkcs1-sha256', spkiOf(key), message, new Uint8Array(privateEncrypt(key, block)));
   t.deepEqual(of(info), [true, true]);
   t.deepEqual(of(concat([info, Uint8Array.of(0)])), [false, false]);
+});
+
+test('an RSA key with damaged parameters or an even modulus verifies nothing', (t) => {
+  const info = sequence(sequence(oid(oids.sha256), derNull()), octetString(ofNode.sha256(message)));
+  // With the exponent 1 the block is its own signature.
+  const block = concat([
+    Uint8Array.of(0, 1),
+    new Uint8Array(381 - info.length).fill(0xff),
+    Uint8Array.of(0),
+    info,
+  ]);
+  const under = (modulus: bigint, ...parameters: readonly Uint8Array[]) => {
+    const numbers = bitString(sequence(integer(modulus), integer(1n)));
+    return both(
+      'rsa-pkcs1-sha256',
+      sequence(sequence(oid(oids.rsaEncryption), ...parameters), numbers),
+      message,
+      block,
+    );
+  };
+  const odd = (1n << 3072n) - 1n;
+  t.deepEqual(under(odd, derNull()), [true, true]);
+  t.deepEqual(under(odd), [true, true]);
+  t.deepEqual(under(odd - 1n, derNull()), [false, false]);
+  t.deepEqual(under(odd, Uint8Array.of(5, 1, 0)), [false, false]);
+  t.deepEqual(under(odd, derNull(), derNull()), [false, false]);
 });
 
 test('an Ed25519 line that holds only with the cofactor, or with s beyond the order, is refused by both', (t) => {
