@@ -1,7 +1,7 @@
 /** All pages of the console, in the order of its navigation. Those that do what a command does are served from beside that command. */
 
 import type { ConsolePage } from '../../src/console/route.js';
-import { pages } from '../../src/console/routes/index.js';
+import { pagesUnder } from '../../src/console/routes/index.js';
 import { logPage } from '../../src/console/routes/log.js';
 import { fileKinds } from '../../src/files/named-file.js';
 import { registerPage } from './console-register.js';
@@ -13,5 +13,5 @@ export function consolePages(genesisFile: string | undefined): readonly ConsoleP
   // A wrong file is told now, and not as a proof that fails.
   if (genesisFile !== undefined) readGenesisFile(genesisFile);
   const genesis = genesisFile === undefined ? null : readFileOf('--genesis', genesisFile, fileKinds.genesis);
-  return [...pages, registerPage, reportsPage(genesis), logPage(genesis)];
+  return [...pagesUnder(genesis), registerPage, reportsPage(genesis), logPage(genesis)];
 }

@@ -222,7 +222,7 @@ test.serial('a subscriber sees its own TSA, the evidence of its failure, and no 
   await open(page, 'tsas');
   await follow(page, 'tsa-wrong');
   await page.locator('tr', { hasText: 'Failed' }).getByText('Evidence').first().click();
-  await sees(page, 'It was not permitted to issue');
+  await sees(page, 'Its clock was not vouched for');
   await isUsable(t, page);
 });
 

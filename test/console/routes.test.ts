@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { posixMs } from '../../src/console/routes/instants.js';
+import { label, posixMs } from '../../src/console/routes/instants.js';
 import { clockPast, clocks } from '../../src/console/view/clocks/api.js';
 import { overview } from '../../src/console/view/overview/api.js';
 import * as tsas from '../../src/console/view/tsas/api.js';
@@ -8,6 +9,7 @@ import { durNs } from '../../src/time/types.js';
 import { MS, S } from '../authority/cluster.js';
 import { comparison } from '../authority/confirmation-story.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';
+import { fixture } from '../verify/fixtures.js';
 import { consoleOf, nodeOf, refusalOf } from './world.js';
 
 const world = new TwoSubscribers();
@@ -85,6 +87,17 @@ for (const role of ['admin', 'subscriber'] as const)
       t.regex(await refusalOf(ask(tsas.evidence, { device, at: 'yesterday' })), /^failed/);
     },
   );
+
+test.serial('evidence is held to the genesis that the person gave, whichever the node has', async (t) => {
+  const node = await nodeOf(t, world);
+  const moment = { device, at: label(world.cluster.now - 90n * S) };
+  const under = async (genesis: Uint8Array | null) =>
+    (await consoleOf(t, world, node, 'auditor', genesis)).ask(tsas.evidence, moment);
+  t.like(await under(null), { isOwnGenesis: false, clock: { yes: true } });
+  t.like(await under(world.genesisFile), { isOwnGenesis: true, clock: { yes: true } });
+  const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
+  t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
+});
 
 test.serial('one excursion of a clock is seen at every zoom from a year to a second', async (t) => {
   const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'auditor');

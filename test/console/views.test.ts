@@ -2,12 +2,15 @@ import test from 'ava';
 import { assess, type Inside } from '../../src/console/routes/assessment.js';
 import { deviceOf } from '../../src/console/routes/devices.js';
 import { surveyOf, type Clock, type Seen, type Status } from '../../src/console/routes/survey.js';
+import { clocksView } from '../../src/console/view/clocks/page.js';
 import type { Device } from '../../src/console/view/devices.js';
-import { length, signed, span } from '../../src/console/view/format.js';
+import { length, momentText, signed, span, time } from '../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../src/console/view/html.js';
 import { languages } from '../../src/console/view/language.js';
 import { overviewView } from '../../src/console/view/overview/page.js';
 import { withGaps } from '../../src/console/view/past.js';
+import type { Evidence } from '../../src/console/view/tsas/api.js';
+import { evidenceView } from '../../src/console/view/tsas/evidence.js';
 import { listView } from '../../src/console/view/tsas/list.js';
 import { moved, SECOND, windowIn, YEAR, zoomed } from '../../src/console/view/window.js';
 import { serviceDefinition } from '../../src/wire/descriptor.js';
@@ -159,6 +162,45 @@ test('no line is drawn across a time without measurements', (t) => {
     withGaps(points).map(({ point }) => point?.at ?? null),
     [0, 10, 20, 30, 40, null, 500, 510],
   );
+});
+
+test('a subscriber, who is shown no past of the clocks, is led to the reports', (t) => {
+  const view = clocksView({ nodes: [], limits: null }, '', null, () => 0, 'en');
+  t.deepEqual(
+    tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
+    ['#/reports'],
+  );
+});
+
+test('the page of evidence says no more than the verifier', (t) => {
+  const audit = { sequence: 2, label: '2026-11-24T12:00:30Z', node: 'tokyo', found: null };
+  const shown = (
+    yes: boolean,
+    [clock, issuing]: readonly [string, string],
+    after: Evidence['after'],
+  ): string => {
+    const answers = { clock: { yes, code: clock }, issuing: { yes, code: issuing } };
+    const about = { name: 'tsa', moment: '2026-11-24T12:00:00Z', laboratory: false, isOwnGenesis: false };
+    return textOf(evidenceView({ ...about, ...answers, before: audit, after }, 'd', () => 0, 'en'));
+  };
+  t.regex(
+    shown(true, ['lease', 'provisional'], null),
+    /vouched for.*unless an audit failed.*permitted.*unless/,
+  );
+  t.notRegex(shown(true, ['bracket', 'provisional'], audit), /unless/);
+  t.regex(shown(false, ['AUDIT_FAILED', 'AUDIT_FAILED'], audit), /was not vouched for.*was not permitted/);
+  t.notRegex(
+    shown(false, ['RESTRICTED_BETWEEN', 'RESTRICTED_BETWEEN'], audit),
+    /was not (vouched|permitted)/,
+  );
+});
+
+test('a moment is also told in the time of Japan, a leap second too', (t) => {
+  for (const [label, text] of [
+    ['2026-11-24T03:04:05.999999999Z', '2026-11-24 03:04:05 UTC (12:04:05 JST)'],
+    ['2016-12-31T23:59:60.500000000Z', '2016-12-31 23:59:60 UTC (2017-01-01 08:59:60 JST)'],
+  ] as const)
+    t.deepEqual([momentText(label), textOf(time(label))], [text, text]);
 });
 
 test('lengths and spans are short', (t) => {

@@ -6,7 +6,7 @@ import { PassThrough } from 'node:stream';
 import { EventEmitter, once } from 'node:events';
 import type { ExecutionContext } from 'ava';
 import { terminalOn } from '../../cmd/taactl/console-terminal.js';
-import { pages } from '../../src/console/routes/index.js';
+import { pagesUnder } from '../../src/console/routes/index.js';
 import { startConsole } from '../../src/console/server.js';
 import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../../src/console/view/api.js';
 import { lastResultsOf } from '../../src/host/device-counts.js';
@@ -63,6 +63,7 @@ export async function consoleOf(
   world: TwoSubscribers,
   { servers }: TestServers,
   role: Role,
+  genesis: Uint8Array | null = null,
 ) {
   const isOfSubscriber = role === 'subscriber';
   const name = isOfSubscriber ? 's-1-a' : role;
@@ -77,6 +78,7 @@ export async function consoleOf(
   const written = new EventEmitter();
   const screen: string[] = [];
   const terminal = terminalOn(keyboard, { write: (text) => written.emit('text', screen.push(text)) });
+  const pages = pagesUnder(genesis);
   const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();

@@ -29,11 +29,18 @@ export async function bracketOf(asked: Given<Moment>, connection: Connection) {
   };
 }
 
-/** @throws Refusal if what the node gave does not verify */
-export async function evidenceOf(asked: Given<Moment>, connection: Connection): Promise<Evidence> {
+/**
+ * @param own the genesis that the person trusts; null: that of a node
+ * @throws Refusal if what the node gave does not verify
+ */
+export async function evidenceOf(
+  asked: Given<Moment>,
+  connection: Connection,
+  own: Uint8Array | null,
+): Promise<Evidence> {
   const { name, moment, bytes } = await bracketOf(asked, connection);
-  const { value } = await connection.call('GetGenesis', {});
-  const { genesis } = verifyGenesis(new Uint8Array(value.genesis), nodeVerifier);
+  const file = own ?? new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const { genesis } = verifyGenesis(file, nodeVerifier);
   const judged = judgeMoment([bytes], { atUtc: moment }, trustOfGenesis(genesis), nodeVerifier);
   if (!judged.ok) throw new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
   const { clock, issuing } = judged;
@@ -41,6 +48,7 @@ export async function evidenceOf(asked: Given<Moment>, connection: Connection): 
     name,
     moment: label(moment.earliest),
     laboratory: genesis.lab,
+    isOwnGenesis: own !== null,
     clock: { yes: clock.vouched, code: clock.vouched ? clock.by : clock.because },
     issuing: {
       yes: issuing.permitted,

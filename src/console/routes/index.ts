@@ -5,4 +5,9 @@ import { clocksPage } from './clocks.js';
 import { overviewPage } from './overview.js';
 import { tsasPage } from './tsas.js';
 
-export const pages: readonly ConsolePage[] = [overviewPage, clocksPage, tsasPage];
+/** @param genesis the file that the person trusts; null: that of a node */
+export const pagesUnder = (genesis: Uint8Array | null): readonly ConsolePage[] => [
+  overviewPage,
+  clocksPage,
+  tsasPage(genesis),
+];

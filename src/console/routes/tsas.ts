@@ -28,7 +28,7 @@ const orderOn = (route: typeof api.stop, command: 'stopClient' | 'releaseClient'
     };
   });
 
-export const tsasPage: ConsolePage = {
+export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
   id: 'tsas',
   title: { en: 'TSAs', ja: 'TSA' },
   module: 'view/tsas/page.js',
@@ -40,7 +40,7 @@ export const tsasPage: ConsolePage = {
     }),
     answering(api.device, (asked, { connection }) => detailsOf(connection, asked.text('device'))),
     answering(api.devicePast, (asked, { connection }) => pastOfDevice(asked, connection)),
-    answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection)),
+    answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection, genesis)),
     serving(api.evidenceFile, async (asked, { connection }) => {
       const { name, moment, bytes } = await bracketOf(asked, connection);
       return { name: `${name}-${label(moment.earliest).slice(0, 19).replaceAll(':', '')}Z.bracket`, bytes };
@@ -48,7 +48,7 @@ export const tsasPage: ConsolePage = {
     orderOn(api.stop, 'stopClient'),
     orderOn(api.release, 'releaseClient'),
   ],
-};
+});
 
 async function detailsOf(connection: Connection, device: string): Promise<api.DeviceDetails> {
   // Each node knows only its own sessions.

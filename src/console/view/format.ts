@@ -6,7 +6,27 @@ import type { Language } from './language.js';
 /** To the second. Labels come from the server, because a Date knows no 23:59:60. */
 export const timeText = (label: string): string => `${label.slice(0, 10)} ${label.slice(11, 19)} UTC`;
 
-export const time = (label: string): Tag => h('span', { class: 'time' }, timeText(label));
+const JST_AHEAD_MS = 9 * 3_600_000;
+
+/** With its date only if that is another one. The second is the same in every zone, also the 60th. */
+function jstText(label: string): string {
+  const there = labelOfMs(Date.parse(`${label.slice(0, 16)}Z`) + JST_AHEAD_MS);
+  const day = there.startsWith(label.slice(0, 10)) ? '' : `${there.slice(0, 10)} `;
+  return `(${day}${there.slice(11, 16)}${label.slice(16, 19)} JST)`;
+}
+
+/** A single moment, also in the time of Japan. */
+export const momentText = (label: string): string => `${timeText(label)} ${jstText(label)}`;
+
+/** The same in a page, where a line may end between the two. */
+export const time = (label: string): Tag =>
+  h(
+    'span',
+    {},
+    h('span', { class: 'time' }, timeText(label)),
+    ' ',
+    h('span', { class: 'time muted' }, jstText(label)),
+  );
 
 export const labelOfMs = (posixMs: number): string => new Date(posixMs).toISOString();
 

@@ -1,7 +1,7 @@
 /** Clocks: one node's clock now and in the past, its sources, and what happened to it. */
 
 import { stateBadge, type ClockLimits } from '../clock-state.js';
-import { length, signed, span, time, timeText } from '../format.js';
+import { length, momentText, signed, span, time } from '../format.js';
 import { h, theirs, type Child, type Tag } from '../html.js';
 import { translated, type Language } from '../language.js';
 import { badge, card, choices, empty, figures, heading, link, note, table, type Column } from '../parts.js';
@@ -40,7 +40,7 @@ export function open(visit: Visit): void {
   );
 }
 
-function clocksView(
+export function clocksView(
   { nodes, limits }: Clocks,
   node: string,
   past: Past<ClockPast> | null,
@@ -71,7 +71,7 @@ function clocksView(
     card(
       [say.past, clock !== null && h('span', { class: 'aside' }, theirs(clock.sourceName))],
       past?.view(say.past, keys, (answer) => clockPlot(answer, limits)) ??
-        h('p', {}, link(say.inReports, 'register')),
+        h('p', {}, link(say.inReports, 'reports')),
     ),
     clock !== null && card(say.sources, sourceTable(clock.sources, language)),
     past?.answer != null && card(say.events, eventTable(past.answer, language)),
@@ -110,7 +110,7 @@ export function clockPlot(
       const point = all[index]?.point;
       if (point == null) return '';
       const offsets = [...new Set([point.lowest, point.highest])].map(signed).join(' … ');
-      return `${timeText(point.label)}   ${offsets}${point.bound === null ? '' : `   (±${length(point.bound)})`}`;
+      return `${momentText(point.label)}\n${offsets}${point.bound === null ? '' : `   (±${length(point.bound)})`}`;
     },
   };
 }

@@ -59,6 +59,7 @@ export interface Evidence {
   readonly name: string;
   readonly moment: string;
   readonly laboratory: boolean;
+  readonly isOwnGenesis: boolean;
   readonly clock: { readonly yes: boolean; readonly code: string };
   readonly issuing: { readonly yes: boolean; readonly code: string };
   readonly before: EvidentAudit | null;

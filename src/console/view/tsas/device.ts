@@ -1,7 +1,7 @@
 /** One TSA: how it stands, its history, and the orders about it. */
 
 import { deviceBadge, foundText } from '../devices.js';
-import { count, length, signed, span, time, timeText } from '../format.js';
+import { count, length, momentText, signed, span, time } from '../format.js';
 import { address, h, theirs, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import {
@@ -150,7 +150,7 @@ export function auditPlot(points: readonly api.AuditPoint[], limit: number): Omi
       const point = all[index]?.point;
       return point?.found == null
         ? ''
-        : `${timeText(point.label)}   ${signed(point.found.low)} … ${signed(point.found.high)}`;
+        : `${momentText(point.label)}\n${signed(point.found.low)} … ${signed(point.found.high)}`;
     },
   };
 }

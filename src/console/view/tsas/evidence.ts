@@ -9,6 +9,9 @@ import type { Visit } from '../visit.js';
 import { evidence, evidenceFile, type Evidence, type EvidentAudit, type Moment } from './api.js';
 import { words } from './words.js';
 
+/** Only these prove a no. With any other reason the evidence leaves the question open, as `taactl cert verify` says. */
+const refutations = ['AUDIT_FAILED', 'LEASE_ENDED', 'RESTRICTED'];
+
 export function openEvidence(visit: Visit, moment: Moment): void {
   visit.live(
     () => visit.ask(evidence, moment),
@@ -19,8 +22,13 @@ export function openEvidence(visit: Visit, moment: Moment): void {
 
 export function evidenceView(shown: Evidence, device: string, onSave: () => void, language: Language): Child {
   const say = words[language];
-  const answer = ({ yes, code: why }: Evidence['clock'], ifYes: string, ifNo: string): Child =>
-    banner(yes ? 'good' : 'bad', yes ? ifYes : ifNo, h('p', {}, translated(say.because, why)));
+  const answer = ({ yes, code }: Evidence['clock'], ifYes: string, ifNo: string, ifOpen: string): Child => {
+    const why = h('p', {}, translated(say.because, code));
+    if (!yes) return refutations.includes(code) ? banner('bad', ifNo, why) : banner('warn', ifOpen, why);
+    // One audit says nothing of what came after it.
+    const isLast = shown.after === null && code !== 'settled';
+    return banner('good', ifYes, why, isLast && h('p', {}, say.unlessSince));
+  };
   const audits = (['before', 'after'] as const).flatMap((side) =>
     shown[side] ? [{ ...shown[side], side }] : [],
   );
@@ -38,15 +46,15 @@ export function evidenceView(shown: Evidence, device: string, onSave: () => void
       button(say.download, onSave, 'primary'),
     ),
     columns(
-      answer(shown.clock, say.vouched, say.notVouched),
-      answer(shown.issuing, say.permitted, say.notPermitted),
+      answer(shown.clock, say.vouched, say.notVouched, say.vouchingOpen),
+      answer(shown.issuing, say.permitted, say.notPermitted, say.permissionOpen),
     ),
     audits.length > 0 &&
       card(
         say.restsOn,
         table(say.restsOn, ofAudit, audits, ({ side }) => side),
       ),
-    note(say.verified),
+    note(shown.isOwnGenesis ? say.verifiedByOwn : say.verified),
     h('pre', {}, `taactl cert verify FILE --at ${shown.moment} --genesis GENESIS`),
     shown.laboratory && note(say.laboratory),
   ];

@@ -75,6 +75,10 @@ export const words = inBoth({
     notVouched: 'Its clock was not vouched for',
     permitted: 'It was permitted to issue',
     notPermitted: 'It was not permitted to issue',
+    vouchingOpen: 'The evidence does not show whether its clock was vouched for',
+    permissionOpen: 'The evidence does not show whether it was permitted to issue',
+    unlessSince:
+      'This holds unless an audit failed or the TSA was stopped since: the next audit will show that.',
     because: {
       bracket: 'It passed an audit before that moment and one after it, and none failed between them.',
       lease: 'The moment lies within the lease of an audit that it passed.',
@@ -96,6 +100,8 @@ export const words = inBoth({
     after: 'After',
     verified:
       'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the file with your own genesis:',
+    verifiedByOwn:
+      'The console has verified signatures and proofs against your genesis. To judge the file elsewhere:',
     laboratory: 'A laboratory proves no traceability to UTC(NICT).',
   },
   ja: {
@@ -171,6 +177,9 @@ export const words = inBoth({
     notVouched: '時計は保証されていません',
     permitted: '発行は許可されていました',
     notPermitted: '発行は許可されていませんでした',
+    vouchingOpen: '時計が保証されていたかは、この証拠では確認できません',
+    permissionOpen: '発行が許可されていたかは、この証拠では確認できません',
+    unlessSince: 'ただし、その後に監査の不合格や停止がなかった場合に限ります。次の監査で確認できます。',
     because: {
       bracket: 'その時点の前後の監査に合格しており、その間に不合格はありません。',
       lease: 'その時点は、合格した監査のリース期間内です。',
@@ -192,6 +201,8 @@ export const words = inBoth({
     after: '直後',
     verified:
       '署名と証明は、クラスタから取得したジェネシスを基にコンソールが検証しました。お手元のジェネシスでファイルを検証するには：',
+    verifiedByOwn:
+      '署名と証明は、指定されたジェネシスを基にコンソールが検証しました。別の場所でファイルを検証するには：',
     laboratory: '実験環境の証拠は、UTC(NICT) へのトレーサビリティを証明しません。',
   },
 });
