@@ -64,10 +64,6 @@ async function metrics() {
     const inBraces = labels.length === 0 ? '' : `{${labels.join(', ')}}`;
     return [code(name + inBraces), type === 'histogram' ? `Histogram. ${help}` : help];
   });
-  const others = all.filter((metric) => !isWatched(metric)).map(({ name }) => name.replace('taa_', ''));
-  const areas = [...new Set(others.map((name) => name.split('_', 1).join()))];
-  const ofArea = (area) =>
-    others.filter((name) => name.startsWith(`${area}_`)).map((name) => code(name.slice(area.length + 1)));
   return `# Metrics
 
 ${made('src/host/metrics.ts')}
@@ -80,14 +76,7 @@ otherwise. What is not known has no value. Labels take their values from closed 
 
 ${table(['Metric', 'Meaning'], rows)}
 
-## All others
-
-Each node says what they mean: \`curl -s http://127.0.0.1:7404/metrics | grep HELP\`
-
-${table(
-  ['', ''],
-  areas.map((area) => [code(`taa_${area}_…`), ofArea(area).join(', ')]),
-)}
+Each node lists and explains the others: \`curl -s http://127.0.0.1:7404/metrics | grep HELP\`
 `;
 }
 
@@ -168,11 +157,10 @@ The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/met
 ## Who may give which order
 
 Every node checks this when it applies the order, whoever submitted it. Everybody may suspend themselves and replace their own key; only
-administrators replace another person's, and only they and security officers suspend others. From state machine version 6 on, the policy
-(\`approvals\`) says how many people must sign orders that permit something (\`permits\`), and those of the operators' \`routine\`. Nobody
-approves an order that they proposed, or that is about themselves. Suspending somebody takes as many signatures as \`permits\` if too few would
-remain to give them, and to confirm a suspension that one person signed; until then whom it concerns still reads,
-and votes on orders about people. [How an order is signed](formats.md#a-persons-signed-command)
+administrators replace another person's, and only they and security officers suspend others. \`permits\` and \`routine\` take [as many signatures
+as the policy says](formats.md#orders-that-several-people-sign), of different people. Suspending somebody takes as many as \`permits\` if too
+few would remain to give them, and to confirm a suspension that one person signed; until then whom it concerns still reads, and votes on
+orders about people. [How an order is signed](formats.md#a-persons-signed-command)
 
 ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], await orderRows())}
 `;

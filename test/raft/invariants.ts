@@ -1,6 +1,6 @@
 /**
  * What must hold in every world, checked as it happens. Each violation is a sentence; a world is good when there is
- * none. The names are those of the Raft literature (thesis 3.2) and of src/raft/README.md.
+ * none. The names are those of the Raft literature (thesis 3.2).
  */
 
 import type { MembershipStatus, ProposeResult, RaftEvent } from '../../src/raft/driver-api.js';
