@@ -9,6 +9,7 @@ import { audit } from './audit.js';
 import { beside } from './beside.js';
 import { clock } from './clock.js';
 import { compaction } from './compaction.js';
+import { consoleBench } from './console.js';
 import { crowd } from './crowd.js';
 import { disk } from './disk.js';
 import { BenchError } from './errors.js';
@@ -25,6 +26,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   beside,
   clock,
   compaction,
+  console: consoleBench,
   crowd,
   disk,
   failover,

@@ -1,7 +1,7 @@
 /** The part of a page that shows the past. It loads beside the rest, so that a year does not hold up what is happening now. */
 
 import { failureOf, type Failure } from './api.js';
-import { labelOfMs, span, timeText } from './format.js';
+import { labelOfMs, length, span, timeText } from './format.js';
 import { h, type Child, type Params, type Tag } from './html.js';
 import { inBoth } from './language.js';
 import { choices, empty, note } from './parts.js';
@@ -147,7 +147,12 @@ export class Past<Answer extends PastAnswer> {
       note(
         this.#isOutdated
           ? loading
-          : [range, ' · ', step > 0 && [say.step(span(step / 1_000, language)), ' '], say.drag],
+          : [
+              range,
+              ' · ',
+              step > 0 && [say.step(step < 2_000 ? length(step * 1e6) : span(step / 1_000, language)), ' '],
+              say.drag,
+            ],
       ),
     ];
   }
