@@ -59,14 +59,11 @@ export function alteredBuild(
 export const killAtStep: readonly Alteration[] = [
   {
     file: 'src/host/world.js',
-    find: 'hooks: { fatal: options.fatal, removed: options.removed }',
+    find: 'hooks: {',
     replace: `hooks: {
-      fatal: options.fatal,
-      removed: options.removed,
       event: (event) => testStep(event.kind),
       step: (kind) => testStep(kind),
-      published: () => testStep('published'),
-    }`,
+      published: () => testStep('published'),`,
   },
   {
     file: 'src/host/world.js',

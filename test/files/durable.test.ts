@@ -53,7 +53,8 @@ test.serial('a data directory was durable, but not the directories that lead to 
   ] as const) {
     const path = join(root, volume, 'taad', 'data');
     const parents = [root, join(root, volume), join(root, volume, 'taad')];
-    t.deepEqual(await syncedBy(() => make(path)), parents);
+    // They are synced side by side.
+    t.deepEqual((await syncedBy(() => make(path))).toSorted(), parents);
     t.deepEqual(await syncedBy(() => make(path)), [], 'it is there already');
   }
 });
