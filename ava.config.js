@@ -4,6 +4,7 @@
 const longest = [
   'cluster/scene.test.js',
   'cluster/console-walk.test.js',
+  'cluster/compliance.test.js',
   'cluster/packages.test.js',
   'cluster/subscribers-month.test.js',
   'cluster/taactl-evidence.test.js',
