@@ -49,14 +49,12 @@ async function crowdedConsole(scope: ExecutionContext) {
   const year = yearUntil(taiNs(world.cluster.now), [device, ...others]);
   const servers = await nodeOf(scope, world);
   const { admin, history } = servers.node.doors;
-  const views = admin
-    .clients(device)
-    .flatMap((view) =>
-      [device, ...others].map((id, n) => ({
-        ...view,
-        device: { ...view.device, id, identity: `/tsa-${n}` },
-      })),
-    );
+  const views = admin.clients(device).flatMap((view) =>
+    [device, ...others].map((id, n) => ({
+      ...view,
+      device: { ...view.device, id, identity: `/tsa-${n}` },
+    })),
+  );
   admin.clients = (id) => views.filter((view) => id === null || view.device.id === id);
   history.trend = (question) => Promise.resolve(trendIn(year, { ...question, start: 0, end: Infinity }));
   history.audits = (question) =>
