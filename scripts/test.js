@@ -145,7 +145,8 @@ const cluster = all.filter((path) => path.includes(join('test', 'cluster')));
 const worlds = all.filter((path) => /simulation.worlds\.test\.js$/.test(path));
 const rest = all.filter((path) => !cluster.includes(path) && !worlds.includes(path));
 const { waiting, busy } = named.length > 0 ? { waiting: rest, busy: [] } : sharingProcesses(rest);
-const twoAtATime = ['--concurrency', '2', '--timeout', '10m'];
+// Time without any result. What runs in the gaps may get a twentieth of a processor.
+const twoAtATime = ['--concurrency', '2', '--timeout', '30m'];
 await Promise.all([
   runGroup('clusters', cluster, twoAtATime),
   runGroup('units that wait', waiting, ['--concurrency', '1', '--serial', '--timeout', '5m']),

@@ -57,11 +57,12 @@ export async function append(
   node: string,
   entries: number,
   recordBytes: number,
+  recordOf: (bytes: number) => Buffer = randomBytes,
 ): Promise<void> {
   const appender = new Appender(cluster, node);
   try {
     for (let entry = 0; entry < entries; entry += 1)
-      await appender.append(Array.from({ length: RECORDS_AN_ENTRY }, () => randomBytes(recordBytes)));
+      await appender.append(Array.from({ length: RECORDS_AN_ENTRY }, () => recordOf(recordBytes)));
   } finally {
     appender.close();
   }

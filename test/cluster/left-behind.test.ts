@@ -2,6 +2,7 @@
  * Real processes. A node is down until the others have trimmed the entries that it lacks; it catches up by snapshot and tiles,
  * and cosigns again. Then a block of its log is lost on the disk, and it repairs the log in place.
  */
+import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,9 +40,9 @@ async function statuses(running: LabCluster): Promise<ReadonlyMap<string, GetSta
   );
 }
 
-/** Appends `entries` log entries with eight records each. */
+/** Appends `entries` log entries with eight records each, which shrink as those of audits do. */
 const appendTo = async (running: LabCluster, entries: number): Promise<void> =>
-  append(running, await leaderOf(running), entries, 600);
+  append(running, await leaderOf(running), entries, 600, (bytes) => Buffer.alloc(bytes, randomBytes(100)));
 
 /** Waits until all nodes have the same tree, and `name` has cosigned a size that was reached after this call. */
 async function whole(running: LabCluster, name: string): Promise<void> {

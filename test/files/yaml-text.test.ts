@@ -42,9 +42,9 @@ test('twenty thousand brackets ended the process', (t) => {
 });
 
 test('a map of many keys took minutes', (t) => {
-  const started = performance.now();
+  const started = process.cpuUsage();
   t.is(fault(Array.from({ length: 20_000 }, (_, i) => `key${i}: value`).join('\n')), 'none');
-  t.true(performance.now() - started < 20_000);
+  t.true(process.cpuUsage(started).user < 20_000_000);
 });
 
 test('faults are one sentence with the line', (t) => {

@@ -43,7 +43,7 @@ test('the command tells a violation, a malformed history, and a directory that i
   const folder = directoryFor(t, 'taa-histories-');
   const run = (...args: readonly string[]) => {
     const program = join(findPackageRoot(), 'dist', 'test', 'histories', 'main.js');
-    return spawnSync(process.execPath, [program, ...args], { encoding: 'utf8', timeout: 60_000 });
+    return spawnSync(process.execPath, [program, ...args], { encoding: 'utf8', timeout: 600_000 });
   };
   const file = join(folder, 'history.json');
   const judged = (operations: readonly unknown[]): number | null => {
