@@ -3,11 +3,14 @@
  * /metrics. It has no authentication, and therefore serves neither secrets nor client data.
  */
 
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tolerateAcceptErrors, type AcceptErrorListener } from './connections.js';
 import { ListenError } from './listen-error.js';
 import type { HostPort } from '../wire/host-port.js';
+
+// An import would evaluate all that the module exports, and load a WebSocket client with it: a thirtieth of a node's start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 export interface OperationsListener {
   readonly port: number;
