@@ -30,7 +30,7 @@ function compressed(bytes: Uint8Array, quality: number): Promise<Uint8Array> {
   return brotli(bytes, { params, chunkSize: 1 << 16 });
 }
 
-/** Records that others append may be ciphertext or hashes. To compress those would take a third of the time of an append. */
+/** Records that others append may be ciphertext or hashes. To compress those takes as long, and gains nothing. */
 async function shrinks(leaves: readonly Uint8Array[]): Promise<boolean> {
   const sample = concat(leaves.filter((_, index) => index % SAMPLE_STEP === 0));
   return (await compressed(sample, 1)).length < WORTHWHILE * sample.length;

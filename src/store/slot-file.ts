@@ -84,6 +84,7 @@ export async function openSlotFile(
     const { newest, whole } = newestOf(bytes, kind, incarnation);
     const opened = new OpenSlotFile(file, kind, incarnation, newest);
     if (!options.readOnly) await heal(opened, whole);
+    openFiles.add(file);
     return opened;
   } catch (error) {
     await file.close();
@@ -103,6 +104,9 @@ async function heal(opened: OpenSlotFile, whole: boolean): Promise<void> {
     throw new StorageFailedError('a file that must not go back could not be written again', error);
   }
 }
+
+/** After a start that failed nobody holds them while the process ends, and Node takes it for a fault if the collector closes a file. */
+const openFiles = new Set<FileHandle>();
 
 class OpenSlotFile implements SlotFile {
   readonly #file: FileHandle;
@@ -147,6 +151,7 @@ class OpenSlotFile implements SlotFile {
   }
 
   close(): Promise<void> {
+    openFiles.delete(this.#file);
     return this.#file.close();
   }
 }
