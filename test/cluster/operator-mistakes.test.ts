@@ -486,6 +486,7 @@ test.serial(
   async (t) => {
     const holder = createServer();
     await new Promise<void>((resolve) => holder.listen(0, '127.0.0.1', resolve));
+    t.teardown(() => void holder.close());
     const { port } = holder.address() as AddressInfo;
     const folder = new Folder();
     folder.section('listen', { administration: `127.0.0.1:${port}` });
@@ -504,7 +505,6 @@ test.serial(
       existsSync(folder.at('data', 'spool', 'records')),
       'each start left records that wait for a leader',
     );
-    await new Promise((resolve) => holder.close(resolve));
   },
 );
 
