@@ -26,6 +26,8 @@ export function lengthOf(parts: readonly Uint8Array[]): number {
 }
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
+  // A leader compares each entry that it applies with what it proposed: up to a megabyte, and nearly always the same array.
+  if (a === b) return true;
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
