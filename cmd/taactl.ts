@@ -22,7 +22,7 @@ async function run(args: readonly string[], version: string): Promise<number> {
     process.stdout.write(`${version}\n`);
     return 0;
   }
-  // The same program in fewer files, made by scripts/join-taactl.js.
+  // The same program in fewer files, made by scripts/join-programs.js.
   const joined = new URL('taactl-joined/program.js', import.meta.url);
   const { runTaactl } = (await import(joined.href)) as typeof Program;
   return runTaactl(

@@ -88,7 +88,7 @@ export function build() {
   for (const project of [root, join(root, 'src', 'console', 'browser')])
     run(process.execPath, [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', project]);
   run(process.execPath, [join(root, 'scripts', 'bundle.js')]);
-  run(process.execPath, [join(root, 'scripts', 'join-taactl.js')]);
+  run(process.execPath, [join(root, 'scripts', 'join-programs.js')]);
   makeProgramsExecutable();
   copyFont();
   copyPages();

@@ -1,10 +1,10 @@
-// `npm start`: the laboratory, as `taad lab` in an installation. Everything behind it is in cmd/lab.ts and src/lab.
+// `npm start`: the laboratory, as `taad lab` in an installation. Everything behind it is in cmd/taad/lab.ts and src/lab.
 import { build } from './build.js';
 
 // npm may end while this compiles.
 const parent = process.ppid;
 build();
 process.setSourceMapsEnabled(true);
-const { laboratory } = await import('../dist/cmd/lab.js');
+const { laboratory } = await import('../dist/cmd/taad/lab.js');
 // Connections and timers may be left over.
 process.exit(await laboratory({ arguments: process.argv.slice(2), name: 'npm start --', parent }));

@@ -22,8 +22,6 @@ import {
 } from './lab-messages.js';
 import { decodePeerMessage, encodePeerMessage, type PeerMessage } from './peer-message.js';
 
-export type { PackageDefinition };
-
 type Subscribe = ConsensusServiceDefinition['Subscribe'];
 type SubscribeInput = Parameters<Subscribe['requestSerialize']>[0];
 type SubscribeOutput = ReturnType<Subscribe['requestDeserialize']>;

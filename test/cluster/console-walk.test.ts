@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { LabTerminal } from '../../cmd/lab-terminal.js';
+import { LabTerminal } from '../../cmd/taad/lab-terminal.js';
 import { consolePages } from '../../cmd/taactl/console-pages.js';
 import type { RunningConsole } from '../../src/console/server.js';
 import type { Holder } from '../../src/lab/cluster-files.js';

@@ -11,7 +11,7 @@ const read = (...path: readonly string[]): string => readFileSync(join(root, ...
 /** Codes that the program names where it warns or raises an alarm. */
 const codes = new Set(
   [
-    read('cmd/taad.ts'),
+    read('cmd/taad/run.ts'),
     ...['src/node', 'src/host'].flatMap((room) =>
       readdirSync(join(root, room), { recursive: true, encoding: 'utf8' })
         .filter((name) => name.endsWith('.ts'))

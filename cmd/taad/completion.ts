@@ -1,8 +1,8 @@
 /** `taad completion`: commands and options are read from the text of `taad --help`, so that the two cannot differ. */
 
-import { completionScript, shells } from './taactl/completion-script.js';
-import type { CommandDescription, OptionDescription } from './taactl/description.js';
-import { usageError } from './taad-options.js';
+import { completionScript, shells } from '../taactl/completion-script.js';
+import type { CommandDescription, OptionDescription } from '../taactl/description.js';
+import { usageError } from './options.js';
 
 const plain = { alias: null, describe: '', isRequired: false, choices: [], default: null };
 

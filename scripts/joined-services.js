@@ -1,5 +1,5 @@
-// Part of the joined taactl: services as a client of grpc-js needs them. A message is set up when it is first sent or received. The
-// loader of gRPC would set up all of them, and their descriptors, too, which only a server with reflection reads.
+// Part of the joined programs: services as grpc-js needs them. A message is set up when it is first sent or received. The
+// loader of gRPC would set up all of them, and their descriptors, too, which only reflection reads.
 
 /**
  * @param services methods by service; each of their messages is its full name and, as JSON, the part of the schema that it needs

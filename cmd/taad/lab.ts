@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
-import type { RunningConsole } from '../src/console/server.js';
-import type { LabCluster } from '../src/lab/lab-cluster.js';
-import { Laboratory } from '../src/lab/laboratory.js';
-import { whenNpmEnds } from '../src/lab/npm-watch.js';
-import { shellCommand, shellWord } from '../src/lab/shell-command.js';
-import { operatorMessage } from '../src/host/failure.js';
-import { flag } from './taactl/options.js';
+import type { RunningConsole } from '../../src/console/server.js';
+import type { LabCluster } from '../../src/lab/lab-cluster.js';
+import { Laboratory } from '../../src/lab/laboratory.js';
+import { whenNpmEnds } from '../../src/lab/npm-watch.js';
+import { shellCommand, shellWord } from '../../src/lab/shell-command.js';
+import { operatorMessage } from '../../src/host/failure.js';
+import { flag } from '../taactl/options.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
@@ -42,7 +42,7 @@ function welcome(cluster: LabCluster): void {
   };
   const words = Object.entries(settings).map(([name, value]) => `${name}=${shellWord(value)}`);
   print(`  export ${words.join(' ')}`);
-  const taactl = join(dirname(fileURLToPath(import.meta.url)), 'taactl.js');
+  const taactl = join(dirname(fileURLToPath(import.meta.url)), '..', 'taactl.js');
   const here = { directory: process.cwd(), path: process.env['PATH'] ?? '' };
   print(
     `  ${shellCommand('taactl', taactl, here)} status        # or: client list, clock status, audit tail`,
@@ -130,8 +130,8 @@ async function runOnce(directory: string, stopped: AbortSignal): Promise<number>
 async function runUntilStopped(directory: string, stopped: AbortSignal): Promise<number> {
   const interrupted = once(stopped, 'abort');
   const { LabTerminal } = await import('./lab-terminal.js');
-  const { startLabConsole } = await import('../src/lab/lab-console.js');
-  const { consolePages } = await import('./taactl/console-pages.js');
+  const { startLabConsole } = await import('../../src/lab/lab-console.js');
+  const { consolePages } = await import('../taactl/console-pages.js');
   const terminal = new LabTerminal(process.stdin, process.stdout);
   const lab = await Laboratory.prepare(directory, terminal.print);
   let shown: RunningConsole | undefined;

@@ -1,17 +1,17 @@
-// Joins the compiled modules of taactl, and the packages that nearly every command needs, into a few files. Finding and linking four
-// hundred modules takes longer than asking a cluster for its status. The modules themselves stay: workers and tests load those.
+// Joins the compiled modules of taactl and of a running node, and the packages that they nearly always need, into a few files. Finding and
+// linking hundreds of modules takes longer than asking a cluster for its status, and was half of the start of a node. The modules
+// themselves stay: rare commands and workers, libraries and tests load those.
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 
 const root = join(import.meta.dirname, '..');
-const folder = join(root, 'dist', 'cmd', 'taactl-joined');
-const joined = ['yargs', 'yaml', '@grpc/grpc-js'];
+const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client'];
 const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
 
-/** A module finds its workers and files from where it was compiled. */
-const ownPlaces = {
+/** A module finds its files from where it was compiled, and its workers, too, unless they are joined. */
+const ownPlaces = (folder, workers) => ({
   name: 'own places',
   setup(bundle) {
     bundle.onLoad({ filter: /\.m?js$/ }, ({ path }) => {
@@ -20,12 +20,16 @@ const ownPlaces = {
       const url = `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url)`;
       const filename = `require('node:url').fileURLToPath(${url})`;
       const places = { url: `${url}.href`, filename, dirname: `require('node:path').dirname(${filename})` };
-      return {
-        contents: text.replaceAll(/import\.meta\.(url|filename|dirname)/g, (_, name) => `(${places[name]})`),
+      const place = (all, worker, name) => {
+        if (worker === undefined) return `(${places[name]})`;
+        const isJoined = workers.includes(relative(root, join(dirname(path), worker)));
+        return isJoined ? all : `new URL('${worker}', ${places.url})`;
       };
+      const mention = /new URL\('([\w./-]+)', import\.meta\.url\)|import\.meta\.(url|filename|dirname)/g;
+      return { contents: text.replaceAll(mention, place) };
     });
   },
-};
+});
 
 /** These lay out the text of --help. Merely loading them compiles tables of Unicode, so that waits for the first call. */
 const layoutOnDemand = {
@@ -61,7 +65,7 @@ function messageOf(message) {
   return [message.fullName, JSON.stringify(schema)];
 }
 
-/** What client-services.js takes. */
+/** What joined-services.js takes. */
 function servicesIn(namespace) {
   if (!(namespace instanceof Service))
     return Object.assign({}, ...(namespace.nestedArray ?? []).map(servicesIn));
@@ -82,7 +86,17 @@ function servicesIn(namespace) {
 const parsedDefinitions = {
   name: 'parsed definitions',
   setup(bundle) {
-    bundle.onLoad({ filter: /[\\/]src[\\/]wire[\\/]definitions\.js$/ }, () => {
+    // Only reflection reads the files, and only then is their parser needed.
+    bundle.onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ path, importer }) =>
+      basename(importer) === 'definitions.js' ? { path, namespace: 'parser' } : undefined,
+    );
+    bundle.onLoad({ filter: /./, namespace: 'parser' }, ({ path }) => ({
+      contents: `export const loadSync = (...given) => require('${path}').loadSync(...given);`,
+    }));
+    bundle.onResolve({ filter: /^\.\/definitions\.js$/ }, ({ importer }) =>
+      basename(importer) === 'descriptor.js' ? { path: 'definitions', namespace: 'parsed' } : undefined,
+    );
+    bundle.onLoad({ filter: /./, namespace: 'parsed' }, () => {
       const all = new Root();
       all.resolvePath = (_origin, name) => join(root, 'proto', name);
       const files = readdirSync(join(root, 'proto'), { recursive: true }).filter((name) =>
@@ -91,7 +105,7 @@ const parsedDefinitions = {
       const services = servicesIn(all.loadSync(files.sort()).resolveAll());
       return {
         contents: `import { Root } from 'protobufjs/light';
-          import { servicesOf } from ${JSON.stringify(join(root, 'scripts', 'client-services.js'))};
+          import { servicesOf } from ${JSON.stringify(join(root, 'scripts', 'joined-services.js'))};
           export const loadDefinitions = (conversion) => servicesOf(${JSON.stringify(services)}, Root, conversion);`,
         resolveDir: dirname(loader),
       };
@@ -100,21 +114,37 @@ const parsedDefinitions = {
 };
 
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-rmSync(folder, { recursive: true, force: true });
-await build({
-  absWorkingDir: root,
-  entryPoints: ['dist/cmd/taactl/program.js'],
-  outdir: folder,
-  bundle: true,
-  splitting: true,
-  minifyWhitespace: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node20.19',
-  external: Object.keys(dependencies).filter((name) => !joined.includes(name)),
-  banner: {
-    js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
-  },
-  plugins: [parsedDefinitions, layoutOnDemand, ownPlaces],
-  logLevel: 'warning',
-});
+
+/** @param options of esbuild, with the entry points */
+const joinInto = (folder, workers, options) =>
+  build({
+    absWorkingDir: root,
+    outdir: folder,
+    entryNames: '[name]',
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20.19',
+    external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
+    banner: {
+      js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
+    },
+    plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(folder, workers)],
+    logLevel: 'warning',
+    ...options,
+  });
+
+const [taactl, taad] = ['taactl-joined', 'taad-joined'].map((name) => join(root, 'dist', 'cmd', name));
+/** Every start waits for these. */
+const workers = [join('dist', 'src', 'clock', 'worker.js'), join('dist', 'src', 'host', 'history-worker.js')];
+for (const folder of [taactl, taad]) rmSync(folder, { recursive: true, force: true });
+await Promise.all([
+  joinInto(taactl, [], {
+    entryPoints: ['dist/cmd/taactl/program.js'],
+    splitting: true,
+    minifyWhitespace: true,
+  }),
+  // Lines and names stay: people read the stack of a fault in the journal.
+  joinInto(taad, workers, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
+  joinInto(taad, workers, { entryPoints: workers }),
+]);

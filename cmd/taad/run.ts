@@ -1,0 +1,107 @@
+/** `taad --config FILE`: the process of a node, with its journal, its signals and its end. */
+
+import { closeSync, openSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { collectorFlags } from '../../src/host/collector.js';
+import { readConfig } from '../../src/host/config.js';
+import type { Daemon } from '../../src/host/daemon.js';
+import { operatorMessage, stackOf, startFailure } from '../../src/host/failure.js';
+import { journalLine, leadsToJournald, type JournalEntry } from '../../src/host/journal.js';
+import { LastEnd } from '../../src/host/last-end.js';
+import { preferThisSession } from '../../src/host/processor-share.js';
+import { endProcess } from '../../src/store/index.js';
+
+const isJournald = leadsToJournald(1, process.env['JOURNAL_STREAM']);
+let node: string | null = null;
+
+function log(entry: JournalEntry): void {
+  process.stdout.write(journalLine(new Date(), entry, { node, isJournald }));
+}
+
+let ending = false;
+let lastEnd: LastEnd | null = null;
+
+/** A failed disk, a broken invariant, an error that nobody caught. Nothing may be acknowledged after it: not even a clean stop. */
+function endAtOnce(error: unknown): void {
+  if (ending) return;
+  ending = true;
+  const message = operatorMessage(error);
+  log({ severity: 'alarm', code: 'FATAL', message, stack: stackOf(error) });
+  endProcess(70, lastEnd?.ends(`with ${message}`));
+}
+
+/** With a terminal, SIGHUP means that it was closed, and the nodes of a laboratory must not outlive it. A service has none. */
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', 'r'));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function run(file: string, version: string): Promise<void> {
+  const config = readConfig(file);
+  node = config.node;
+  for (const flag of collectorFlags(process.versions.node)) setFlagsFromString(flag);
+  preferThisSession();
+  // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
+  const { startDaemon } = await import('../../src/host/daemon.js');
+  lastEnd = new LastEnd(config.dataDirectory);
+  let daemon: Daemon | null = null;
+  process.on('uncaughtException', (error) => {
+    if (daemon === null) endAtOnce(error);
+    else daemon.core.fail(error);
+  });
+  let stopping = false;
+  const stop = (why: string): void => {
+    if (stopping) return;
+    stopping = true;
+    log({ severity: 'info', code: 'STOPPING', message: `stopping on ${why}` });
+    // A fatal error in the meantime ends the process by itself, with its own status.
+    Promise.resolve(daemon?.stop()).then(
+      () => {
+        if (!ending) process.exit(0);
+      },
+      (error: unknown) => {
+        log({ severity: 'alarm', code: 'STOP_FAILED', message: operatorMessage(error) });
+        if (!ending) process.exit(1);
+      },
+    );
+  };
+  const inTerminal = hasTerminal();
+  // By default SIGHUP ends the process without a hand-over, and systemd would take that for a clean exit and not restart it.
+  process.on('SIGHUP', () => {
+    if (inTerminal) stop('the end of its terminal');
+    else if (daemon === null)
+      log({
+        severity: 'info',
+        code: 'NOTHING_RELOADED',
+        message: 'SIGHUP: the node is starting, and reads its files',
+      });
+    else void daemon.reload();
+  });
+  daemon = await startDaemon({
+    config,
+    version,
+    lastEnd,
+    notifier: { notify: (notice) => log({ ...notice }) },
+    fatal: endAtOnce,
+    removed: (detail) => {
+      log({ severity: 'alarm', code: 'NODE_REMOVED', message: detail });
+      stop('removal');
+    },
+  });
+  process.on('SIGTERM', () => stop('SIGTERM'));
+  process.on('SIGINT', () => stop('SIGINT'));
+  log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });
+}
+
+/** In JSON like everything else in the journal. Databases may be open: a plain exit could abort in their destructors. */
+function endUnstarted(error: unknown): void {
+  log(startFailure(error));
+  endProcess(1, lastEnd?.ends(`with ${operatorMessage(error)}`));
+}
+
+/** Resolves when the node runs; a node that cannot start ends the process. */
+export const runNode = (file: string, version: string): Promise<void> => run(file, version).catch(endUnstarted);
