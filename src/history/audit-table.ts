@@ -128,78 +128,82 @@ const at = (values: Column, row: number): bigint => values[row] ?? 0n;
  */
 export function decodeAudits(bytes: Uint8Array, device: string, inCommon: InCommon): readonly AuditFact[] {
   const reader = new TableReader(bytes);
-  const measured = reader.table(MEASURED_COLUMNS);
-  const ends = endsIn(reader.table(ENDED_COLUMNS), inCommon);
-  const facts = measuredIn(measured, device, inCommon, ends);
-  for (const [sequence, end] of ends) facts.push({ kind: 'ended', device, sequence, end });
+  const rows = rowsIn(reader.table(MEASURED_COLUMNS), device, inCommon);
+  const facts = rows.map((row): AuditFact => ({ kind: 'measured', row }));
+  const first = rows[0]?.sequence ?? 0;
+  eachEndIn(reader.table(ENDED_COLUMNS), inCommon, (sequence, end) => {
+    // The audits of a device are numbered without a gap.
+    const row = sequence < first ? undefined : rows[sequence - first];
+    if (row?.sequence === sequence) row.end = end;
+    else facts.push({ kind: 'ended', device, sequence, end });
+  });
   return facts;
 }
 
 const none: Column = new BigInt64Array();
 
-/** Takes away the ends that it uses. Field by field: a month has tens of thousands, and copying objects would take most of the time. */
-function measuredIn(
-  table: Table,
-  device: string,
-  { terms }: InCommon,
-  ends: Map<number, AuditEnd>,
-): AuditFact[] {
+type OpenRow = Omit<AuditRow, 'end'> & { end: AuditEnd | null };
+
+/** Field by field: a month has tens of thousands, and copying objects would take most of the time. */
+function rowsIn(table: Table, device: string, { terms }: InCommon): readonly OpenRow[] {
   const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
   const [starts = none, widths = none, lows = none, further = none, delays = none] = table.slice(3);
+  const rows: OpenRow[] = [];
   let [sequence, leaf, earliest] = [0, 0, 0n];
-  return Array.from(places, (place, row): AuditFact => {
-    const common = terms[place];
+  for (let row = 0; row < places.length; row++) {
+    const common = terms[places[row] as number];
     if (common === undefined) throw new RangeError('the terms of an audit are missing');
-    sequence += sequences[row] ?? 0;
-    leaf += leaves[row] ?? 0;
-    earliest = BigInt.asIntN(64, earliest + at(starts, row));
-    const latest = earliest + at(widths, row);
-    const low = at(lows, row);
-    const high = low + at(widths, row) + at(further, row);
-    const end = ends.get(sequence) ?? null;
-    if (end !== null) ends.delete(sequence);
-    return {
-      kind: 'measured',
-      row: {
-        device,
-        sequence,
-        leaf,
-        node: common.node,
-        recorded: taiNs(latest + at(delays, row)),
-        found: common.hasFound
-          ? { earliest: taiNs(earliest), latest: taiNs(latest), low: durNs(low), high: durNs(high) }
-          : null,
-        taiMinusUtc: common.taiMinusUtc,
-        verdict: common.verdict,
-        reason: common.reason,
-        limit: common.limit,
-        interval: common.interval,
-        lease: common.lease,
-        certificateLife: common.certificateLife,
-        policyVersion: common.policyVersion,
-        end,
-      },
-    };
-  });
+    sequence += sequences[row] as number;
+    leaf += leaves[row] as number;
+    earliest = sum(earliest, starts[row] as bigint);
+    const latest = sum(earliest, widths[row] as bigint);
+    const low = lows[row] as bigint;
+    const high = sum(sum(low, widths[row] as bigint), further[row] as bigint);
+    rows.push({
+      device,
+      sequence,
+      leaf,
+      node: common.node,
+      recorded: taiNs(sum(latest, delays[row] as bigint)),
+      found: common.hasFound
+        ? { earliest: taiNs(earliest), latest: taiNs(latest), low: durNs(low), high: durNs(high) }
+        : null,
+      taiMinusUtc: common.taiMinusUtc,
+      verdict: common.verdict,
+      reason: common.reason,
+      limit: common.limit,
+      interval: common.interval,
+      lease: common.lease,
+      certificateLife: common.certificateLife,
+      policyVersion: common.policyVersion,
+      end: null,
+    });
+  }
+  return rows;
 }
 
-/** By the number of the audit. */
-function endsIn(table: Table, { endings }: InCommon): Map<number, AuditEnd> {
-  const [places = new Float64Array(), sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
+/** Differences were stored in 64 bits, and wrap around as they did. */
+const sum = (a: bigint, b: bigint): bigint => BigInt.asIntN(64, a + b);
+
+function eachEndIn(
+  table: Table,
+  { endings }: InCommon,
+  take: (sequence: number, end: AuditEnd) => void,
+): void {
+  const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
   const times = table[3] ?? none;
-  const ends = new Map<number, AuditEnd>();
   let [sequence, leaf, recorded] = [0, 0, 0n];
-  places.forEach((place, row) => {
-    const reason = endings[place];
+  for (let row = 0; row < places.length; row++) {
+    const reason = endings[places[row] as number];
     if (reason === undefined) throw new RangeError('the end of an audit is missing');
-    sequence += sequences[row] ?? 0;
-    leaf += leaves[row] ?? 0;
-    recorded = BigInt.asIntN(64, recorded + at(times, row));
-    const end: AuditEnd =
+    sequence += sequences[row] as number;
+    leaf += leaves[row] as number;
+    recorded = sum(recorded, times[row] as bigint);
+    take(
+      sequence,
       reason === ''
         ? { kind: 'certified', leaf, recorded: taiNs(recorded) }
-        : { kind: 'voided', leaf, recorded: taiNs(recorded), reason };
-    ends.set(sequence, end);
-  });
-  return ends;
+        : { kind: 'voided', leaf, recorded: taiNs(recorded), reason },
+    );
+  }
 }

@@ -45,6 +45,9 @@ export function encodeTable(columns: Table): Uint8Array {
   return bytes;
 }
 
+/** Far more than a stretch of the log has records. */
+const MAX_ROWS = 1 << 20;
+
 /** Reads tables that follow each other. */
 export class TableReader {
   readonly #bytes: Uint8Array;
@@ -60,21 +63,24 @@ export class TableReader {
     if (this.#at + 4 > bytes.length) throw new RangeError('a table is missing');
     const rows = new DataView(bytes.buffer, bytes.byteOffset + this.#at).getUint32(0);
     this.#at += 4;
-    return Array.from({ length: count }, () => {
+    if (rows > MAX_ROWS) throw new RangeError('a table is too long');
+    // One piece of memory for all columns: to get one takes longer than to fill it.
+    const values = new BigInt64Array(count * rows);
+    return Array.from({ length: count }, (_, column) => {
       const width = bytes[this.#at] ?? 9;
       const start = this.#at + 1;
       this.#at = start + width * rows;
       if (width > 8 || this.#at > bytes.length) throw new RangeError('a table is incomplete');
-      return columnIn(bytes, start, width, rows);
+      return filled(values.subarray(column * rows, (column + 1) * rows), bytes, start, width);
     });
   }
 }
 
-function columnIn(bytes: Uint8Array, at: number, width: number, rows: number): Column {
-  const column = new BigInt64Array(rows);
+function filled(column: Column, bytes: Uint8Array, at: number, width: number): Column {
+  const rows = column.length;
   if (width === 0) return column;
   // In halves into its memory: a BigInt for every byte would take ten times as long.
-  const halves = new Int32Array(column.buffer);
+  const halves = halvesOf(column);
   const top = at + (width - 1) * rows;
   for (let row = 0; row < rows; row++) {
     let low = ((bytes[top + row] as number) << 24) >> 24;
@@ -90,13 +96,18 @@ function columnIn(bytes: Uint8Array, at: number, width: number, rows: number): C
 }
 
 /** Of values that a number holds exactly. From their halves: to make a BigInt of each and convert it is slow. */
-export function numbersIn(column: Column): Float64Array {
-  const halves = new Int32Array(column.buffer, column.byteOffset, 2 * column.length);
-  const numbers = new Float64Array(column.length);
-  for (let row = 0; row < numbers.length; row++)
-    numbers[row] = (halves[2 * row + HIGH] as number) * 2 ** 32 + ((halves[2 * row + LOW] as number) >>> 0);
+export function numbersIn(column: Column): readonly number[] {
+  const halves = halvesOf(column);
+  const numbers: number[] = [];
+  for (let at = 0; at < halves.length; at += 2) {
+    const [high, low] = [halves[at + HIGH] as number, halves[at + LOW] as number];
+    numbers.push(high === low >> 31 ? low : high * 2 ** 32 + (low >>> 0));
+  }
   return numbers;
 }
+
+const halvesOf = (column: Column): Int32Array =>
+  new Int32Array(column.buffer, column.byteOffset, 2 * column.length);
 
 /** Where the halves of a 64-bit integer stand in the memory of this machine. */
 const LOW = new Int32Array(BigInt64Array.of(1n).buffer).indexOf(1);

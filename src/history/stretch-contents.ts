@@ -19,12 +19,15 @@ export interface Contents extends InCommon {
   readonly devices: readonly string[];
 }
 
-const VERSION = 4;
+const VERSION = 5;
+/** No id has it. The ids stand in one text: a question reads those of hundreds of stretches. */
+const BETWEEN = '\n';
 
-export const encodeContents = ({ terms, measured, ...contents }: Contents): Uint8Array =>
+export const encodeContents = ({ terms, measured, devices, ...contents }: Contents): Uint8Array =>
   encode({
     v: VERSION,
     ...contents,
+    devices: devices.map((device) => `${device}${BETWEEN}`).join(''),
     measured: measured && { ...measured },
     terms: terms.map((each) => ({ ...each })),
   });
@@ -39,7 +42,7 @@ export const decodeContents = (encoded: Uint8Array): Contents =>
       lastHash: reader.bytes('lastHash', { length: 32 }),
       measured: reader.value('measured') === null ? null : reader.map('measured', readPeriod),
       types: reader.array('types', (type, path) => asText(type, {}, path)),
-      devices: reader.array('devices', (device, path) => asText(device, {}, path)),
+      devices: reader.text('devices').split(BETWEEN).slice(0, -1),
       terms: reader.maps('terms', readTerms),
       endings: reader.array('endings', (reason, path) => asText(reason, {}, path)),
     };

@@ -7,21 +7,26 @@ const utf8 = new TextEncoder();
 /** A message within another one: its length is written once it is known, in two bytes. */
 const MAX_INNER = 1 << 14;
 
+/** The halves of a 64-bit integer, wherever they stand in the memory of this machine. */
+const whole = BigInt64Array.of(1n);
+const halves = new Int32Array(whole.buffer);
+const LOW = halves.indexOf(1);
+const HIGH = 1 - LOW;
+
 export class MessageWriter {
   #bytes = new Uint8Array(1 << 16);
   #at = 0;
   /** The same few names come again and again. */
   readonly #texts = new Map<string, Uint8Array>();
-  readonly #long = new DataView(new ArrayBuffer(8));
 
   /** As protobuf does, a zero is left out. The field's number is below 16, as everywhere here. */
   integer(field: number, value: number): this {
-    return value >>> 0 === value ? this.#nonZero(field, 0, value) : this.long(field, BigInt(value));
+    return value >>> 0 === value ? this.#nonZero(field, 0, value | 0) : this.long(field, BigInt(value));
   }
 
   long(field: number, value: bigint): this {
-    this.#long.setBigInt64(0, value);
-    return this.#nonZero(field, this.#long.getInt32(0), this.#long.getInt32(4));
+    whole[0] = value;
+    return this.#nonZero(field, halves[HIGH] as number, halves[LOW] as number);
   }
 
   text(field: number, value: string): this {
@@ -30,17 +35,18 @@ export class MessageWriter {
     if (bytes === undefined) this.#texts.set(value, (bytes = utf8.encode(value)));
     this.#key(field, wireType.bytes);
     this.#varint(0, bytes.length);
-    this.#room(bytes.length);
-    this.#bytes.set(bytes, this.#at);
-    this.#at += bytes.length;
+    this.#copy(bytes, 0, bytes.length);
     return this;
   }
 
-  /** @throws RangeError if it is longer than 16 KiB */
-  message(field: number, write: () => void): this {
+  /** What follows is a message in this field. @returns what `end` takes */
+  begin(field: number): number {
     this.#key(field, wireType.bytes);
-    const start = (this.#at += 2);
-    write();
+    return (this.#at += 2);
+  }
+
+  /** @throws RangeError if the message is longer than 16 KiB */
+  end(start: number): this {
     const length = this.#at - start;
     if (length >= MAX_INNER)
       throw new RangeError(`a message of ${length} bytes is too long to stand in another one`);
@@ -54,11 +60,7 @@ export class MessageWriter {
     const start = this.#at;
     write();
     const end = this.#at;
-    return () => {
-      this.#room(end - start);
-      this.#bytes.copyWithin(this.#at, start, end);
-      this.#at += end - start;
-    };
+    return () => this.#copy(this.#bytes, start, end);
   }
 
   /** Nothing may be written after it. */
@@ -71,6 +73,15 @@ export class MessageWriter {
     this.#key(field, wireType.varint);
     this.#varint(high, low);
     return this;
+  }
+
+  /** A few bytes: the engine's own ways to copy take longer to call. */
+  #copy(from: Uint8Array, start: number, end: number): void {
+    this.#room(end - start);
+    const bytes = this.#bytes;
+    let at = this.#at;
+    for (let i = start; i < end; i++) bytes[at++] = from[i] as number;
+    this.#at = at;
   }
 
   #key(field: number, type: number): void {

@@ -60,7 +60,7 @@ export function encodePastAudits(
 ): Uint8Array {
   const writer = new MessageWriter();
   const terms = termsWriter(writer);
-  const next = find((audit) => writer.message(1, () => writeAudit(writer, audit, terms)));
+  const next = find((audit) => writeAudit(writer, audit, terms));
   return writer
     .integer(2, next ?? 0)
     .integer(3, size)
@@ -100,20 +100,20 @@ function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
 
 function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: WriteTerms): void {
   const { found, end } = audit;
+  const whole = writer.begin(1);
   writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
-  if (found !== null)
-    writer.message(4, () => {
-      writer.long(1, found.earliest).long(2, found.latest).long(3, found.low).long(4, found.high);
-    });
+  if (found !== null) {
+    const part = writer.begin(4);
+    writer.long(1, found.earliest).long(2, found.latest).long(3, found.low).long(4, found.high).end(part);
+  }
   terms(audit);
   writer.long(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
-  if (end !== null)
-    writer.message(14, () => {
-      writer
-        .integer(1, end.leaf)
-        .long(2, end.recorded)
-        .text(3, end.kind === 'voided' ? end.reason : '');
-    });
+  if (end !== null) {
+    const part = writer.begin(14);
+    writer.integer(1, end.leaf).long(2, end.recorded);
+    writer.text(3, end.kind === 'voided' ? end.reason : '').end(part);
+  }
+  writer.end(whole);
 }
 
 /** Of an sint32. */
