@@ -6,7 +6,9 @@ import test from 'ava';
 import { runTaactl } from '../../cmd/taactl/program.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
 import { directoryFor } from '../directory-for.js';
+import { reflect, versions } from '../rpc/reflection-client.js';
 import { connection } from './command-line.js';
 import { until } from './until.js';
 
@@ -42,6 +44,17 @@ test('one address suffices, also when its node is lost; the journal tells leader
       new RegExp(`"LEADER_CHANGED","message":"[^"]+ leads in term \\d+","level":"info","node":"${third}"`),
     ),
   );
+
+  // The joined program loads what reflection needs by a way of its own.
+  const { administrator, plan } = cluster.files;
+  const node = { clusterId: plan.clusterId, role: 'node', name: first } as const;
+  for (const version of versions) {
+    const port = cluster.ports.get(first)?.administration ?? 0;
+    const question = { fileContainingSymbol: 'taa.v1.AdminService' };
+    const answer = await reflect(port, [administrator.tls, node], version, question);
+    if (answer instanceof RpcError) throw answer;
+    t.true(answer.fileDescriptorResponse?.fileDescriptorProto.some((file) => file.includes('GetStatus')));
+  }
 
   await Promise.all([first, second].map((name) => cluster.process(name).kill()));
   await until('the watch to go on with the last node', () => answering(1));

@@ -3,67 +3,20 @@
  * them. Only in a laboratory.
  */
 
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
-import { Client } from '@grpc/grpc-js';
-import { loadSync } from '@grpc/proto-loader';
-import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
-import { channelOptions, clientCredentials } from '../../src/pki/tls.js';
 import type { ListenerName } from '../../src/rpc/access.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
-import { cluster, serverIdentity, startFake } from './fake-node.js';
-import type { TestServers } from './fake-node.js';
+import { cluster, serverIdentity, startFake, type TestServers } from './fake-node.js';
+import { reflect, versions, type Question, type Reflect } from './reflection-client.js';
 
-interface Question {
-  readonly listServices?: string;
-  readonly fileContainingSymbol?: string;
-}
-interface Answer {
-  readonly listServicesResponse?: { readonly service: readonly { readonly name: string }[] } | null;
-  readonly fileDescriptorResponse?: { readonly fileDescriptorProto: readonly Buffer[] } | null;
-  readonly errorResponse?: { readonly errorCode: number } | null;
-}
-type Reflect = MethodDefinition<Question, unknown, unknown, Answer>;
-
-const library = dirname(createRequire(import.meta.url).resolve('@grpc/reflection'));
-const versions = ['v1', 'v1alpha'].map((version): Reflect => {
-  const file = `grpc/reflection/${version}/reflection.proto`;
-  const loaded = loadSync(file, { includeDirs: [join(library, '..', 'proto')] });
-  const service = loaded[`grpc.reflection.${version}.ServerReflection`] as Record<string, unknown>;
-  return service['ServerReflectionInfo'] as Reflect;
-});
-
-/** One question on a stream of its own, as an auditor; the administration listener knows that role, as all do. */
-async function ask(
-  { servers }: TestServers,
-  listener: ListenerName,
-  method: Reflect,
-  question: Question,
-): Promise<Answer | RpcError> {
-  const client = new Client(
-    `127.0.0.1:${servers.ports[listener]}`,
-    clientCredentials(cluster.material('auditor', 'someone'), serverIdentity),
-    channelOptions(serverIdentity),
+/** As an auditor; the administration listener knows that role, as all do. */
+const ask = ({ servers }: TestServers, listener: ListenerName, method: Reflect, question: Question) =>
+  reflect(
+    servers.ports[listener],
+    [cluster.material('auditor', 'someone'), serverIdentity],
+    method,
+    question,
   );
-  try {
-    return await new Promise((resolve) => {
-      const stream = client.makeBidiStreamRequest(
-        method.path,
-        method.requestSerialize,
-        method.responseDeserialize,
-      );
-      stream.on('data', resolve);
-      stream.on('error', (error: unknown) => {
-        resolve(RpcError.from(error));
-      });
-      stream.write(question);
-      stream.end();
-    });
-  } finally {
-    client.close();
-  }
-}
 
 const nobody = { append: () => undefined };
 
