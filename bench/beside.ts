@@ -1,8 +1,11 @@
-/** Has this build lost anything against another one? Appends, and the start of a node, in turns. */
+/** Has this build lost anything against another one? Appends, the start of a node, and `taactl status`, in turns. */
 
+import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { connection } from '../test/cluster/command-line.js';
 import { closedLoop } from './closed-loop.js';
+import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
 import { cpuSeconds, workDirectory } from './machine.js';
 import { optionError, optionsOf, positive } from './options.js';
@@ -39,6 +42,13 @@ export async function beside(args: readonly string[]): Promise<void> {
     });
     targets.push(other);
     print({ bench: 'beside', of: 'start', ...(await inTurns(own, other, rounds, restart)) });
+    const builds = new Map([
+      [own, join(import.meta.dirname, '..', '..')],
+      [other, resolve(values.checkout)],
+    ]);
+    const ask = (target: TaaTarget) =>
+      Promise.resolve(status(target, builds.get(target) as string, directory));
+    print({ bench: 'beside', of: 'taactl status', ...(await inTurns(own, other, 3 * rounds, ask)) });
     for (const target of targets) await appends(target, WARM_MS);
     print({ bench: 'beside', of: 'appends', concurrency, ...(await inTurns(own, other, rounds, appends)) });
   } finally {
@@ -46,6 +56,19 @@ export async function beside(args: readonly string[]): Promise<void> {
     orderly();
     removeDirectory();
   }
+}
+
+/** As a process of its own. Its first run, which is slower, fills the cache in `caches`. */
+function status({ cluster: { files, ports } }: TaaTarget, build: string, caches: string): Figures {
+  const taactl = [process.execPath, join(build, 'dist', 'cmd', 'taactl.js')];
+  const timed = ['-c', 'TIMEFORMAT="%3U %3S"; time "$@"', 'bash', ...taactl];
+  const ran = spawnSync('bash', [...timed, 'status', ...connection(files.administrator, ports)], {
+    env: { XDG_CACHE_HOME: caches },
+    encoding: 'utf8',
+  });
+  if (ran.status !== 0) throw new BenchError(ran.stderr);
+  const [user = NaN, system = NaN] = ran.stderr.split(' ').map(Number);
+  return { cpuMs: 1000 * (user + system) };
 }
 
 export const appendsOf =

@@ -2,7 +2,10 @@
 /** The operator's and auditor's program: `taactl --help`. */
 
 import { packageVersion } from '../src/host/version.js';
+import type { exitCodes } from './taactl/outcome.js';
 import type * as Program from './taactl/program.js';
+
+const USAGE: typeof exitCodes.usage = 2;
 
 const interruption = new AbortController();
 let isOutputLost = false;
@@ -22,10 +25,13 @@ async function run(args: readonly string[], version: string): Promise<number> {
     process.stdout.write(`${version}\n`);
     return 0;
   }
-  // The same program in fewer files, made by scripts/join-programs.js.
-  const joined = new URL('taactl-joined/program.js', import.meta.url);
-  const { runTaactl } = (await import(joined.href)) as typeof Program;
-  return runTaactl(
+  const { cacheFile, loadWithCache } = await import('./taactl/code-cache.js');
+  // The same program in one file, made by scripts/join-programs.js.
+  const joined = loadWithCache(
+    `${import.meta.dirname}/taactl-joined.cjs`,
+    cacheFile(process.env, args[0] ?? ''),
+  );
+  const exitCode = await (joined.exports as typeof Program).runTaactl(
     { arguments: args, version },
     {
       stdout: process.stdout,
@@ -37,6 +43,9 @@ async function run(args: readonly string[], version: string): Promise<number> {
       },
     },
   );
+  // A command line that was refused, or only explained, has compiled little of its command.
+  if (exitCode !== USAGE && !args.includes('--help')) joined.keep();
+  return exitCode;
 }
 
 const ended = await run(process.argv.slice(2), packageVersion());

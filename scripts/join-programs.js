@@ -1,7 +1,7 @@
 // Joins the compiled modules of taactl and of a running node, and the packages that they nearly always need, into a few files. Finding and
 // linking hundreds of modules takes longer than asking a cluster for its status, and was half of the start of a node. The modules
 // themselves stay: rare commands and workers, libraries and tests load those.
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -115,36 +115,56 @@ const parsedDefinitions = {
 
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-/** @param options of esbuild, with the entry points */
-const joinInto = (folder, workers, options) =>
+const common = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: 'node',
+  target: 'node20.19',
+  external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
+  logLevel: 'warning',
+};
+
+/** One script, because cmd/taactl/code-cache.ts keeps the compiled code of one. A command still runs only the modules that it imports. */
+async function joinTaactl(outfile) {
+  const { outputFiles } = await build({
+    ...common,
+    entryPoints: ['dist/cmd/taactl/program.js'],
+    outfile,
+    format: 'cjs',
+    minifyWhitespace: true,
+    minifySyntax: true,
+    write: false,
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'joinedUrl' },
+    banner: { js: `'use strict';const joinedUrl = require('node:url').pathToFileURL(__filename).href;` },
+    plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(dirname(outfile), [])],
+  });
+  // esbuild does this everywhere but in regular expressions. One such character would double the text in memory.
+  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(outfile, outputFiles[0].text.replaceAll(/[\u0080-\uffff]/g, escaped));
+}
+
+/** Every start of a node waits for these. */
+const workers = [join('dist', 'src', 'clock', 'worker.js'), join('dist', 'src', 'host', 'history-worker.js')];
+
+/** Lines and names stay: people read the stack of a fault in the journal. */
+const joinTaad = (outdir, options) =>
   build({
-    absWorkingDir: root,
-    outdir: folder,
+    ...common,
+    ...options,
+    outdir,
     entryNames: '[name]',
-    bundle: true,
     format: 'esm',
-    platform: 'node',
-    target: 'node20.19',
-    external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
     banner: {
       js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
     },
-    plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(folder, workers)],
-    logLevel: 'warning',
-    ...options,
+    plugins: [parsedDefinitions, ownPlaces(outdir, workers)],
   });
 
-const [taactl, taad] = ['taactl-joined', 'taad-joined'].map((name) => join(root, 'dist', 'cmd', name));
-/** Every start waits for these. */
-const workers = [join('dist', 'src', 'clock', 'worker.js'), join('dist', 'src', 'host', 'history-worker.js')];
-for (const folder of [taactl, taad]) rmSync(folder, { recursive: true, force: true });
+const taad = join(root, 'dist', 'cmd', 'taad-joined');
+rmSync(taad, { recursive: true, force: true });
 await Promise.all([
-  joinInto(taactl, [], {
-    entryPoints: ['dist/cmd/taactl/program.js'],
-    splitting: true,
-    minifyWhitespace: true,
-  }),
-  // Lines and names stay: people read the stack of a fault in the journal.
-  joinInto(taad, workers, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
-  joinInto(taad, workers, { entryPoints: workers }),
+  joinTaactl(join(root, 'dist', 'cmd', 'taactl-joined.cjs')),
+  joinTaad(taad, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
+  joinTaad(taad, { entryPoints: workers }),
 ]);

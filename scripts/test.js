@@ -28,7 +28,8 @@ function runGroup(name, files, options, { inTheGaps = false } = {}) {
   const begun = performance.now();
   const child = spawn(process.execPath, [ava, '--tap', ...options, ...files], {
     cwd: root,
-    env: { ...process.env, FORCE_COLOR: '0' },
+    // taactl keeps its compiled code there, and not in the home of whoever tests.
+    env: { ...process.env, FORCE_COLOR: '0', XDG_CACHE_HOME: join(root, 'node_modules', '.cache') },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   runners.add(child);

@@ -104,4 +104,5 @@ function endUnstarted(error: unknown): void {
 }
 
 /** Resolves when the node runs; a node that cannot start ends the process. */
-export const runNode = (file: string, version: string): Promise<void> => run(file, version).catch(endUnstarted);
+export const runNode = (file: string, version: string): Promise<void> =>
+  run(file, version).catch(endUnstarted);

@@ -43,7 +43,10 @@ export function alteredBuild(
   for (const name of ['proto', 'node_modules']) symlinkSync(join(root, name), join(directory, name));
   // The joined node has no alterations: the modules run in its place.
   if (parts.includes('cmd'))
-    writeFileSync(join(directory, 'dist', 'cmd', 'taad-joined', 'run.js'), "export * from '../taad/run.js';\n");
+    writeFileSync(
+      join(directory, 'dist', 'cmd', 'taad-joined', 'run.js'),
+      "export * from '../taad/run.js';\n",
+    );
   for (const alteration of alterations) {
     const path = join(directory, 'dist', alteration.file);
     writeFileSync(path, altered(readFileSync(path, 'utf8'), alteration));

@@ -1,0 +1,93 @@
+/**
+ * Runs the joined taactl (scripts/join-programs.js) with what V8 compiled of it the last time: compiling is half of a short command. Node's
+ * own compile cache is taken before a module runs, when hardly any function is compiled yet; this one is taken after the command.
+ */
+
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, isAbsolute, join } from 'node:path';
+import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
+
+const SUM_BYTES = 4;
+
+/** Null: none is kept. @param command the first word of the command line: each command needs other code */
+export function cacheFile(environment: NodeJS.ProcessEnv, command: string): string | null {
+  const { XDG_CACHE_HOME: caches = '', HOME: home = '', NODE_DISABLE_COMPILE_CACHE: isOff } = environment;
+  const folder = isAbsolute(caches) ? caches : join(home, '.cache');
+  const name = /^[a-z]+$/.test(command) ? command : 'any';
+  return isOff === undefined && isAbsolute(folder) ? join(folder, 'taactl', name) : null;
+}
+
+export interface Loaded {
+  readonly exports: unknown;
+  /** Writes the cache unless it was used. Never throws: without one, the next run is only slower. */
+  readonly keep: () => void;
+}
+
+/** @param program a CommonJS file in ASCII */
+export function loadWithCache(program: string, cache: string | null): Loaded {
+  const source = readFileSync(program);
+  // V8 compares only the length of the source, and would run damaged code.
+  const sumOf = (code: Uint8Array): number => crc32(code, crc32(process.version, crc32(source)));
+  const cachedData = cache === null ? undefined : codeIn(cache, sumOf);
+  const text = `(function (module, require, __filename) {${source.toString('latin1')}\n})`;
+  const script = new Script(text, { filename: program, cachedData });
+  const module = { exports: {} };
+  (script.runInThisContext() as (...given: unknown[]) => void)(module, createRequire(program), program);
+  const keep = (): void => {
+    if (cache !== null && script.cachedDataRejected !== false) write(cache, script.createCachedData(), sumOf);
+  };
+  return { exports: module.exports, keep };
+}
+
+type Sum = (code: Uint8Array) => number;
+
+/** It runs beside this person's key, so nobody else may have written it. */
+function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
+  let file: number | null = null;
+  try {
+    file = openSync(cache, 'r');
+    const { uid, mode } = fstatSync(file);
+    if (uid !== process.geteuid?.() || (mode & 0o022) !== 0) return undefined;
+    const bytes = readFileSync(file);
+    const code = bytes.subarray(0, -SUM_BYTES);
+    return bytes.readUInt32BE(code.length) === sumOf(code) ? code : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (file !== null) closeSync(file);
+  }
+}
+
+const ownerAbove = (path: string): number =>
+  statSync(dirname(path), { throwIfNoEntry: false })?.uid ?? ownerAbove(dirname(path));
+
+function write(cache: string, code: Buffer, sumOf: Sum): void {
+  const sum = Buffer.alloc(SUM_BYTES);
+  sum.writeUInt32BE(sumOf(code));
+  const unfinished = `${cache}.${process.pid}`;
+  try {
+    // Behind sudo the home may be somebody else's.
+    if (ownerAbove(cache) !== process.geteuid?.()) return;
+    mkdirSync(dirname(cache), { recursive: true, mode: 0o700 });
+    try {
+      writeFileSync(unfinished, Buffer.concat([code, sum]), { mode: 0o600, flag: 'wx' });
+      renameSync(unfinished, cache);
+    } finally {
+      rmSync(unfinished, { force: true });
+    }
+  } catch {
+    // No home, or a full or read-only one.
+  }
+}
