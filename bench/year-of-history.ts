@@ -31,7 +31,7 @@ export function yearUntil(now: TaiNs, devices: readonly [string, ...string[]]): 
       ).flat(),
     );
     const measured = { from, to: from + BigInt(MINUTES_A_STRETCH) * MINUTE };
-    const outline = { first, end: first + STRETCH, measured, types: [] };
+    const outline = { first, end: first + STRETCH, measured, mentions: '' };
     const contents = encodeContents({
       ...outline,
       ...tables.inCommon,

@@ -59,11 +59,12 @@ export function eachAuditIn(
     if (stretch.end <= from) continue;
     if (count > limit) break;
     if (waiting.size === 0 && !overlaps(stretch.measured, period)) continue;
+    const isCovered = covers(period, stretch.measured);
     for (const fact of stretch.auditsOf(device)) {
       if (fact.kind === 'ended') {
         const row = waiting.get(fact.sequence);
         if (row !== undefined) waiting.set(fact.sequence, { ...row, end: fact.end });
-      } else if (fact.row.leaf >= from && isWithin(instantOf(fact.row), period)) {
+      } else if (fact.row.leaf >= from && (isCovered || isWithin(instantOf(fact.row), period))) {
         if (waiting.size === 0 && resultOf(fact.row) !== 'waiting') take(fact.row);
         else waiting.set(fact.row.sequence, fact.row);
       }
@@ -75,6 +76,9 @@ export function eachAuditIn(
 }
 
 const isWithin = (at: bigint, { from, to }: Period): boolean => from <= at && at <= to;
+
+const covers = (period: Period, measured: Period | null): boolean =>
+  measured !== null && isWithin(measured.from, period) && isWithin(measured.to, period);
 
 const overlaps = (measured: Period | null, { from, to }: Period): boolean =>
   measured !== null && measured.from <= to && from <= measured.to;

@@ -3,6 +3,7 @@
 import type { AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
 import { decodeClockSums, type ClockSum, type Grain } from './clock-sums.js';
+import { mayBeAbout } from './mentions.js';
 import { decodeContents, type Contents } from './stretch-contents.js';
 import type { Period, Stretch } from './stretch.js';
 import { decodeSubjects, matching } from './subject-list.js';
@@ -18,27 +19,27 @@ const DEVICES = 4;
 export type ReadPart = (part: number) => Uint8Array;
 
 /** Where it lies and what it covers, to keep at hand for each of thousands. */
-export type Outline = Pick<Contents, 'first' | 'end' | 'lastHash' | 'measured' | 'types'>;
+export type Outline = Pick<Contents, 'first' | 'end' | 'lastHash' | 'measured' | 'mentions'>;
 
 /** @throws CborError */
 export function outlineOf(read: ReadPart): Outline {
-  const { first, end, lastHash, measured, types } = decodeContents(read(CONTENTS));
-  return { first, end, lastHash, measured, types };
+  const { first, end, lastHash, measured, mentions } = decodeContents(read(CONTENTS));
+  return { first, end, lastHash, measured, mentions };
 }
 
 export class StoredStretch implements Stretch {
   readonly first: number;
   readonly end: number;
   readonly measured: Period | null;
-  readonly #types: readonly string[];
+  readonly #mentions: string;
   readonly #read: ReadPart;
 
   /** Its methods throw CborError or RangeError if a part is not what was stored, and whatever `read` throws. */
-  constructor({ first, end, measured, types }: Omit<Outline, 'lastHash'>, read: ReadPart) {
+  constructor({ first, end, measured, mentions }: Omit<Outline, 'lastHash'>, read: ReadPart) {
     this.first = first;
     this.end = end;
     this.measured = measured;
-    this.#types = types;
+    this.#mentions = mentions;
     this.#read = read;
   }
 
@@ -49,7 +50,7 @@ export class StoredStretch implements Stretch {
   }
 
   leavesAbout(filter: RecordFilter): readonly number[] {
-    if (filter.type !== undefined && !this.#types.includes(filter.type)) return [];
+    if (!mayBeAbout(this.#mentions, filter)) return [];
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
   }
 

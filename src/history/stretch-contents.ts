@@ -13,8 +13,8 @@ export interface Contents extends InCommon {
   /** RFC 6962 leaf hash of its last leaf: it was made from this log. */
   readonly lastHash: Uint8Array;
   readonly measured: Period | null;
-  /** Of its records, each once: who asks for a rare one need not read the subjects of every stretch. */
-  readonly types: readonly string[];
+  /** ./mentions.ts */
+  readonly mentions: string;
   /** In the order of their parts. */
   readonly devices: readonly string[];
 }
@@ -41,7 +41,7 @@ export const decodeContents = (encoded: Uint8Array): Contents =>
       end: reader.uint('end'),
       lastHash: reader.bytes('lastHash', { length: 32 }),
       measured: reader.value('measured') === null ? null : reader.map('measured', readPeriod),
-      types: reader.array('types', (type, path) => asText(type, {}, path)),
+      mentions: reader.text('mentions'),
       devices: reader.text('devices').split(BETWEEN).slice(0, -1),
       terms: reader.maps('terms', readTerms),
       endings: reader.array('endings', (reason, path) => asText(reason, {}, path)),

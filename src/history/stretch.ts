@@ -16,6 +16,7 @@ import {
   type ClockSum,
   type Grain,
 } from './clock-sums.js';
+import { mentionsOf } from './mentions.js';
 import { encodeContents } from './stretch-contents.js';
 import { subjectKeys, subjectOf, type RecordFilter, type Subject } from './subject.js';
 import { encodeSubjects, matching, SubjectList } from './subject-list.js';
@@ -51,9 +52,13 @@ const comparisons = new Picker(comparisonKeys);
 /**
  * Its leaves are read when something is asked of it: most questions end before they reach the newest. A record that cannot be read
  * is then a plain Error, which nobody takes for the damage of a file.
+ * @param stretch what was read of the same leaves for an earlier question
  */
-export function stretchOf(first: number, leaves: readonly Uint8Array[]): Stretch {
-  const stretch = new GrowingStretch(first);
+export function stretchOf(
+  first: number,
+  leaves: readonly Uint8Array[],
+  stretch = new GrowingStretch(first),
+): Stretch {
   const read = (): GrowingStretch => {
     try {
       for (const leaf of leaves.slice(stretch.end - first)) stretch.add(leaf);
@@ -145,7 +150,7 @@ export class GrowingStretch implements Stretch {
       end: this.end,
       lastHash: this.lastHash,
       measured: this.#measured,
-      types: [...new Set(this.#subjects.subjects.map(({ type }) => type))],
+      mentions: mentionsOf(this.#subjects.subjects),
       devices: [...this.#audits.keys()],
       ...tables.inCommon,
     });

@@ -18,6 +18,8 @@ export class History {
   /** By number; undefined: it is missing. */
   readonly #stored: (Stored | undefined)[];
   #growing: GrowingStretch;
+  /** What was read of the leaves that came with questions: a table asks dozens, each with the same ones. */
+  #rest: GrowingStretch | null = null;
 
   /** @param length of a stretch, in whole bundles @throws errors of the file system */
   constructor(directory: string, length = STRETCH) {
@@ -56,6 +58,7 @@ export class History {
   forget(): void {
     for (const number of this.#files.numbers()) this.#files.remove(number);
     this.#stored.length = 0;
+    this.#rest = null;
     this.#growing = this.#next();
   }
 
@@ -67,7 +70,10 @@ export class History {
    */
   ask<T>(rest: readonly Uint8Array[], answer: (stretches: readonly Stretch[]) => T): T | null {
     if (this.#growing.first < this.#stored.length * this.#length) return null;
-    const newest = stretchOf(this.wanted, rest);
+    const { wanted } = this;
+    if (this.#rest?.first !== wanted || this.#rest.end > wanted + rest.length)
+      this.#rest = new GrowingStretch(wanted);
+    const newest = stretchOf(wanted, rest, this.#rest);
     const stored = this.#stored.flatMap((one) => (one === undefined ? [] : [one.stretch]));
     try {
       return answer([...stored, this.#growing, newest]);

@@ -13,8 +13,17 @@ const halves = new Int32Array(whole.buffer);
 const LOW = halves.indexOf(1);
 const HIGH = 1 - LOW;
 
+/** The lowest 28 bits as four bytes of a varint that goes on. */
+const fourGroups = (bits: number): number =>
+  (bits & 0x7f) |
+  ((bits << 1) & 0x7f00) |
+  ((bits << 2) & 0x7f_0000) |
+  ((bits << 3) & 0x7f00_0000) |
+  0x8080_8080;
+
 export class MessageWriter {
   #bytes = new Uint8Array(1 << 16);
+  #view = new DataView(this.#bytes.buffer);
   #at = 0;
   /** The same few names come again and again. */
   readonly #texts = new Map<string, Uint8Array>();
@@ -35,7 +44,8 @@ export class MessageWriter {
     if (bytes === undefined) this.#texts.set(value, (bytes = utf8.encode(value)));
     this.#key(field, wireType.bytes);
     this.#varint(0, bytes.length);
-    this.#copy(bytes, 0, bytes.length);
+    this.#room(bytes.length);
+    for (let i = 0; i < bytes.length; i++) this.#bytes[this.#at++] = bytes[i] as number;
     return this;
   }
 
@@ -60,7 +70,13 @@ export class MessageWriter {
     const start = this.#at;
     write();
     const end = this.#at;
-    return () => this.#copy(this.#bytes, start, end);
+    return () => {
+      this.#room(end - start + 4);
+      // In words, the last of which may reach beyond the end: to call `copyWithin` takes longer than this.
+      const [view, distance] = [this.#view, this.#at - start];
+      for (let at = start; at < end; at += 4) view.setInt32(at + distance, view.getInt32(at, true), true);
+      this.#at = end + distance;
+    };
   }
 
   /** Nothing may be written after it. */
@@ -75,15 +91,6 @@ export class MessageWriter {
     return this;
   }
 
-  /** A few bytes: the engine's own ways to copy take longer to call. */
-  #copy(from: Uint8Array, start: number, end: number): void {
-    this.#room(end - start);
-    const bytes = this.#bytes;
-    let at = this.#at;
-    for (let i = start; i < end; i++) bytes[at++] = from[i] as number;
-    this.#at = at;
-  }
-
   #key(field: number, type: number): void {
     this.#room(16);
     this.#bytes[this.#at++] = field * 8 + type;
@@ -94,6 +101,7 @@ export class MessageWriter {
     const larger = new Uint8Array(4 * (this.#bytes.length + length));
     larger.set(this.#bytes);
     this.#bytes = larger;
+    this.#view = new DataView(larger.buffer);
   }
 
   /** In two halves: arithmetic on a BigInt for each byte would take ten times as long. */
@@ -102,11 +110,12 @@ export class MessageWriter {
     let at = this.#at;
     let high = upper | 0;
     let low = lower | 0;
-    while (high !== 0 || low >>> 7 !== 0) {
-      bytes[at++] = low | 0x80;
-      low = (low >>> 7) | (high << 25);
-      high >>>= 7;
+    for (; high !== 0 || low >>> 28 !== 0; at += 4) {
+      this.#view.setInt32(at, fourGroups(low), true);
+      low = (low >>> 28) | (high << 4);
+      high >>>= 28;
     }
+    for (; low > 0x7f; low >>= 7) bytes[at++] = low | 0x80;
     bytes[at] = low;
     this.#at = at + 1;
   }

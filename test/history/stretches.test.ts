@@ -102,6 +102,26 @@ for (const length of [1, 2, 7, 1000]) {
   });
 }
 
+test('a stored stretch is read for what it mentions, and for nothing else', (t) => {
+  const growing = new GrowingStretch(0);
+  for (const leaf of story.leaves) growing.add(leaf);
+  const parts = growing.encode();
+  const outline = outlineOf((part) => parts[part] as Uint8Array);
+  const isRead = (filter: Parameters<Stretch['leavesAbout']>[0]): boolean => {
+    let reads = 0;
+    const stored = new StoredStretch(outline, (part) => ((reads += 1), parts[part] as Uint8Array));
+    t.deepEqual(stored.leavesAbout(filter), growing.leavesAbout(filter));
+    return reads > 0;
+  };
+  t.true(isRead({ type: 'measurement', node: 'n1' }));
+  t.true(isRead({ types: ['notice', 'voided'] }));
+  t.true(isRead({ person: 'root-admin' }));
+  t.false(isRead({ type: 'measurement', node: 'n' }));
+  t.false(isRead({ type: 'measurement', person: 'root-admin' }));
+  t.false(isRead({ types: ['measure', 'forkEvidence'] }));
+  t.false(isRead({ person: 'admin' }));
+});
+
 test('an audit that waits for its certificate has not failed', (t) => {
   const open = story.leaves.slice(0, rows[0]?.end?.leaf);
   const ask = (failed: boolean) =>

@@ -98,3 +98,14 @@ test('the history is kept in files, found again, and made again where one is mis
   damaged.forget();
   t.deepEqual([damaged.wanted, damaged.newest, readdirSync(directory)], [0, null, []]);
 });
+
+test('each question is answered from the leaves that come with it, whatever came with the one before', (t) => {
+  const history = new History(join(temporaryDirectory(), 'history'), STRETCH);
+  const seen = (end: number): number | undefined =>
+    history.ask(leaves.slice(history.wanted, end), (stretches) =>
+      stretches.flatMap((one) => one.leavesAbout({})),
+    )?.length;
+  t.deepEqual([300, 400, 280].map(seen), [300, 400, 280]);
+  history.add(leaves.slice(0, BUNDLE));
+  t.deepEqual([290, 600].map(seen), [290, 600]);
+});

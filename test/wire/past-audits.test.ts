@@ -74,3 +74,14 @@ test('an audit that differs from the one before in any one of its terms has its 
   const audits = changes.flatMap((change) => [certified, certified, { ...certified, ...change }]);
   t.deepEqual(read(encoded({ audits, next: null, size: 1 })).audits, audits);
 });
+
+test('integers of every length and sign are read as they were written', (t) => {
+  const around = (bits: number): bigint[] => [-1n, 0n].map((less) => (1n << BigInt(bits)) + less);
+  const values = Array.from({ length: 63 }, (_, bits) => around(bits)).flat();
+  const audits = values.map((value) => ({
+    ...certified,
+    recorded: taiNs(value),
+    found: { earliest: taiNs(value / 3n), latest: taiNs(value), low: durNs(-value), high: durNs(value) },
+  }));
+  t.deepEqual(read(encoded({ audits, next: null, size: 1 })).audits, audits);
+});
