@@ -1,6 +1,6 @@
 /** Asking for the audits of a device: over a list of stretches that cover the log without a gap. */
 
-import { instantOf, resultOf, type AuditRow } from './audit-row.js';
+import { instantOf, resultOf, type AuditFact, type AuditRow } from './audit-row.js';
 import type { Period, Stretch } from './stretch.js';
 
 export interface AuditQuestion {
@@ -34,45 +34,75 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
  */
 export function eachAuditIn(
   stretches: readonly Stretch[],
-  { device, period, from, failed, limit }: AuditQuestion,
+  question: AuditQuestion,
   found: (row: AuditRow) => void,
 ): number | null {
-  /** In the order of the log; the first ones whose end is known have left it. */
-  const waiting = new Map<number, AuditRow>();
-  let count = 0;
-  let next: number | null = null;
-  const take = (row: AuditRow): void => {
-    const result = resultOf(row);
-    if (failed && (result === 'passed' || result === 'waiting')) return;
-    if (count < limit) found(row);
-    else next ??= row.leaf;
-    count += 1;
-  };
-  const settle = (isLast: boolean): void => {
-    for (const [sequence, row] of waiting) {
-      if (count > limit || (resultOf(row) === 'waiting' && !isLast)) return;
-      waiting.delete(sequence);
-      take(row);
-    }
-  };
+  const page = new Page(question, found);
   for (const stretch of stretches) {
-    if (stretch.end <= from) continue;
-    if (count > limit) break;
-    if (waiting.size === 0 && !overlaps(stretch.measured, period)) continue;
-    const isCovered = covers(period, stretch.measured);
-    for (const fact of stretch.auditsOf(device)) {
+    if (page.isFull) break;
+    page.read(stretch);
+  }
+  return page.finish();
+}
+
+class Page {
+  readonly #question: AuditQuestion;
+  readonly #found: (row: AuditRow) => void;
+  /** In the order of the log; the first ones whose end is known have left it. */
+  readonly #waiting = new Map<number, AuditRow>();
+  #count = 0;
+  #next: number | null = null;
+
+  constructor(question: AuditQuestion, found: (row: AuditRow) => void) {
+    this.#question = question;
+    this.#found = found;
+  }
+
+  /** It is known where the next one begins, too. */
+  get isFull(): boolean {
+    return this.#next !== null;
+  }
+
+  read(stretch: Stretch): void {
+    const { device, period, from } = this.#question;
+    if (stretch.end <= from) return;
+    if (this.#waiting.size === 0 && !overlaps(stretch.measured, period)) return;
+    this.#add(stretch.auditsOf(device), covers(period, stretch.measured));
+    this.#settle(false);
+  }
+
+  finish(): number | null {
+    this.#settle(true);
+    return this.#next;
+  }
+
+  #add(facts: readonly AuditFact[], areInPeriod: boolean): void {
+    const [{ period, from }, waiting] = [this.#question, this.#waiting];
+    for (const fact of facts) {
       if (fact.kind === 'ended') {
         const row = waiting.get(fact.sequence);
         if (row !== undefined) waiting.set(fact.sequence, { ...row, end: fact.end });
-      } else if (fact.row.leaf >= from && (isCovered || isWithin(instantOf(fact.row), period))) {
-        if (waiting.size === 0 && resultOf(fact.row) !== 'waiting') take(fact.row);
+      } else if (fact.row.leaf >= from && (areInPeriod || isWithin(instantOf(fact.row), period))) {
+        if (waiting.size === 0 && resultOf(fact.row) !== 'waiting') this.#take(fact.row);
         else waiting.set(fact.row.sequence, fact.row);
       }
     }
-    settle(false);
   }
-  settle(true);
-  return next;
+
+  #settle(isLast: boolean): void {
+    for (const [sequence, row] of this.#waiting) {
+      if (this.isFull || (resultOf(row) === 'waiting' && !isLast)) return;
+      this.#waiting.delete(sequence);
+      this.#take(row);
+    }
+  }
+
+  #take(row: AuditRow): void {
+    const { failed, limit } = this.#question;
+    if (failed && ['passed', 'waiting'].includes(resultOf(row))) return;
+    if (this.#count++ < limit) this.#found(row);
+    else this.#next ??= row.leaf;
+  }
 }
 
 const isWithin = (at: bigint, { from, to }: Period): boolean => from <= at && at <= to;

@@ -65,18 +65,19 @@ export class MessageWriter {
     return this;
   }
 
-  /** @returns writes the same fields once more, which is much faster */
-  repeatable(write: () => void): () => void {
-    const start = this.#at;
-    write();
-    const end = this.#at;
-    return () => {
-      this.#room(end - start + 4);
-      // In words, the last of which may reach beyond the end: to call `copyWithin` takes longer than this.
-      const [view, distance] = [this.#view, this.#at - start];
-      for (let at = start; at < end; at += 4) view.setInt32(at + distance, view.getInt32(at, true), true);
-      this.#at = end + distance;
-    };
+  /** How many bytes are written. */
+  get length(): number {
+    return this.#at;
+  }
+
+  /** The fields between these two lengths once more, which is much faster than writing them. */
+  again(start: number, end: number): void {
+    this.#room(end - start + 4);
+    const distance = this.#at - start;
+    const view = this.#view;
+    // In words, the last of which may reach beyond the end: to call `copyWithin` takes longer than this.
+    for (let at = start; at < end; at += 4) view.setInt32(at + distance, view.getInt32(at, true), true);
+    this.#at = end + distance;
   }
 
   /** Nothing may be written after it. */

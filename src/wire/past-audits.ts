@@ -59,7 +59,7 @@ export function encodePastAudits(
   find: (found: (audit: PastAuditMessage) => void) => PastAuditsMessage['next'],
 ): Uint8Array {
   const writer = new MessageWriter();
-  const terms = termsWriter(writer);
+  const terms = new TermsWriter();
   const next = find((audit) => writeAudit(writer, audit, terms));
   return writer
     .integer(2, next ?? 0)
@@ -67,15 +67,20 @@ export function encodePastAudits(
     .finish();
 }
 
-type WriteTerms = (audit: PastAuditMessage) => void;
-
 /** Most audits have the verdict and the terms of the one before. */
-function termsWriter(writer: MessageWriter): WriteTerms {
-  let last: { readonly audit: PastAuditMessage; readonly again: () => void } | null = null;
-  return (audit) => {
-    if (last !== null && haveSameTerms(last.audit, audit)) last.again();
-    else last = { audit, again: writer.repeatable(() => writeTerms(writer, audit)) };
-  };
+class TermsWriter {
+  #last: { readonly audit: PastAuditMessage; readonly start: number; readonly end: number } | null = null;
+
+  write(writer: MessageWriter, audit: PastAuditMessage): void {
+    const last = this.#last;
+    if (last !== null && haveSameTerms(last.audit, audit)) {
+      writer.again(last.start, last.end);
+      return;
+    }
+    const start = writer.length;
+    writeTerms(writer, audit);
+    this.#last = { audit, start, end: writer.length };
+  }
 }
 
 const haveSameTerms = (a: PastAuditMessage, b: PastAuditMessage): boolean =>
@@ -98,7 +103,7 @@ function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
     .integer(11, audit.policyVersion);
 }
 
-function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: WriteTerms): void {
+function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: TermsWriter): void {
   const { found, end } = audit;
   const whole = writer.begin(1);
   writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
@@ -106,7 +111,7 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: Write
     const part = writer.begin(4);
     writer.long(1, found.earliest).long(2, found.latest).long(3, found.low).long(4, found.high).end(part);
   }
-  terms(audit);
+  terms.write(writer, audit);
   writer.long(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
   if (end !== null) {
     const part = writer.begin(14);
