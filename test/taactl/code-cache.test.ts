@@ -37,7 +37,7 @@ function stage(t: ExecutionContext) {
     cache,
     install: (answer: string) =>
       writeFileSync(program, `module.exports = { answer() { return '${answer}'; } };`),
-    run() {
+    run: () => {
       const before = file();
       const { stdout, stderr } = node({}, '--input-type=module', '-e', script, program, cache);
       return { said: stdout + stderr, wrote: file() !== before };
