@@ -36,7 +36,7 @@ const hindrances = {
   pulled: { en: 'That is so already.', ja: 'すでにその状態です。' },
   stopped: {
     en: 'First release the TSA that was stopped by an order.',
-    ja: '先に、停止命令を受けた TSA を解除してください。',
+    ja: '先に、停止指示を受けた TSA を解除してください。',
   },
   clocks: { en: 'First the clocks must serve time.', ja: '先に、時計が時刻を提供している必要があります。' },
   service: {

@@ -184,7 +184,7 @@ export function obstacleIn(sight: Sight): Words | null {
   if (sight.honest.isStopped)
     return {
       en: 'tsa-honest was stopped by an order, and gets no certificate until it is released.',
-      ja: 'tsa-honest は停止命令を受けており、解除されるまで証明書は発行されません。',
+      ja: 'tsa-honest は停止指示を受けており、解除されるまで証明書は発行されません。',
     };
   if (isSplit(sight) && leaderIn(sight) === null)
     return {

@@ -231,6 +231,6 @@ export const recoveryLine = ({ node, reason, orderedBy, allowedBy }: RecoveredBo
   tone: 'doubt',
   text: said(
     `Before this, most nodes were lost and ${node} went on alone: ${isolated(reason)}. ${orderedBy} ordered it, with the keys of ${allowedBy.join(', ')}. What only the lost nodes held is not in this log.`,
-    `これより前に過半数のノードが失われ、${node} が単独で継続しました（${isolated(reason)}）。${orderedBy} が ${allowedBy.join(', ')} の鍵とともに命じたものです。失われたノードだけが持っていた記録は、このログにありません。`,
+    `これより前に過半数のノードが失われ、${node} が単独で継続しました（${isolated(reason)}）。${orderedBy} が ${allowedBy.join(', ')} の鍵とともに指示したものです。失われたノードだけが持っていた記録は、このログにありません。`,
   ),
 });

@@ -179,7 +179,7 @@ function provisionOf({ moment, after, inForce }: JudgedMoment): Said {
 }
 
 const restrictionWords: Readonly<Record<Restriction['kind'], Said>> = {
-  stopped: said('A stop order stood', '停止命令が出ていました'),
+  stopped: said('A stop order stood', '停止指示が出ていました'),
   released: said(
     'A stop had been lifted, and no audit was passed',
     '停止は解除されていましたが、監査に合格していませんでした',

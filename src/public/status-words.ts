@@ -39,7 +39,7 @@ const siteWords: Readonly<Record<SiteState, readonly [Tone, Said]>> = {
     'good',
     said('In service: it keeps a copy of the log.', '稼働中。ログの複製を保持しています。'),
   ],
-  interrupted: ['doubt', said('Interrupted by order.', '命令により停止中です。')],
+  interrupted: ['doubt', said('Interrupted by order.', '指示により停止中です。')],
   impaired: ['bad', said('It cannot do all of its work.', '一部の機能が使えません。')],
   silent: ['bad', said('No answer.', '応答がありません。')],
 };

@@ -115,7 +115,7 @@ test('the page and taactl give the same answer for each moment of a story', asyn
       passed + 45n * S,
       6,
       /A stop order stood since .*\u2068<b>\ufffdroom open\u2069/,
-      /停止命令が出ていました/,
+      /停止指示が出ていました/,
     ],
     [
       again + LEASE + 60n * S,

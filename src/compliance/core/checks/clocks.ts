@@ -183,7 +183,7 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   return [
     green(
       `every device (${length}) acknowledged a stop within a year`,
-      `全 ${length} 台が 1 年以内に停止命令に確認応答しました`,
+      `全 ${length} 台が 1 年以内に停止指示に確認応答しました`,
       { records },
     ),
   ];
@@ -204,7 +204,7 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) =>
     const record = past.newest({ type: 'certificate', device: id });
     const measured = past.newest({ type: 'measurement', device: id });
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
-    if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止命令中です`, more);
+    if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止指示中です`, more);
     const hasFailed = measured !== undefined && verdictOf(measured) === 'fail';
     if (hasFailed)
       return red(`${id} failed its last audit`, `${id} は直近の監査に不合格でした`, {

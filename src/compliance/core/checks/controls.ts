@@ -31,7 +31,7 @@ export const severalSign = sinceVersion6((scene) => {
     return [
       red(
         'one person alone can permit anything; put "approvals: { permits: 2 }" into the policy',
-        '1 人の署名だけで許可の命令を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
+        '1 人の署名だけで許可の指示を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
         { records, remedy: [REGISTER_ADMIN, policyChange(scene)] },
       ),
     ];
@@ -43,7 +43,7 @@ export const severalSign = sinceVersion6((scene) => {
     finding(
       able < signatures ? 'red' : 'green',
       `what permits takes ${signatures} signatures, of ${able} people; nobody approves their own order`,
-      `許可の命令には ${able} 人中 ${signatures} 人の署名が必要で、自己承認はできません`,
+      `許可の指示には ${able} 人中 ${signatures} 人の署名が必要で、自己承認はできません`,
       { records, remedy: [REGISTER_ADMIN] },
     ),
   ];
