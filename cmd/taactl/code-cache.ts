@@ -70,16 +70,19 @@ function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
   }
 }
 
-const ownerAbove = (path: string): number =>
-  statSync(dirname(path), { throwIfNoEntry: false })?.uid ?? ownerAbove(dirname(path));
+/** Makes no home where there is none; and behind sudo the home may be somebody else's. */
+function isOwnPlace(cache: string): boolean {
+  const caches = dirname(dirname(cache));
+  const there = statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches));
+  return there.uid === process.geteuid?.();
+}
 
 function write(cache: string, code: Buffer, sumOf: Sum): void {
   const sum = Buffer.alloc(SUM_BYTES);
   sum.writeUInt32BE(sumOf(code));
   const unfinished = `${cache}.${process.pid}`;
   try {
-    // Behind sudo the home may be somebody else's.
-    if (ownerAbove(cache) !== process.geteuid?.()) return;
+    if (!isOwnPlace(cache)) return;
     mkdirSync(dirname(cache), { recursive: true, mode: 0o700 });
     try {
       writeFileSync(unfinished, Buffer.concat([code, sum]), { mode: 0o600, flag: 'wx' });

@@ -100,5 +100,7 @@ test('taactl says the same with a cache, without one, and where none can be writ
   t.like(first, { status: 0, stderr: '' });
   t.deepEqual(readdirSync(join(HOME, '.cache', 'taactl')), ['completion']);
   t.deepEqual(taactl({ HOME }, 'completion', 'bash'), first);
+  t.deepEqual(taactl({ HOME: join(HOME, 'missing') }, 'completion', 'bash'), first);
+  t.false(existsSync(join(HOME, 'missing')), 'no home is made');
   t.deepEqual(taactl({ HOME: join(HOME, '.cache', 'taactl', 'completion') }, 'completion', 'bash'), first);
 });
