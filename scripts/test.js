@@ -1,7 +1,7 @@
 // `npm test [-- FILE …]`: builds, runs every test and ends with the line "N passed, N failed, N skipped".
 // Three groups run side by side: clusters of real processes, two at a time, the longest first (ava.config.js); other tests that
-// wait for something, one at a time; and, at low priority, tests that only compute. At the end 1,000 simulated worlds get all
-// processors.
+// wait for something, one at a time; and, at low priority, tests that only compute. At the end a crowd of TSAs and then 1,000
+// simulated worlds get all processors: beside the crowd, a process of another test needs seconds for what takes a tenth of one.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
@@ -142,9 +142,10 @@ if (process.env.NODE_EXTRA_CA_CERTS) process.env.TAA_TEST_EXTRA_CA_CERTS = proce
 delete process.env.NODE_EXTRA_CA_CERTS;
 const named = sources.map((path) => join(root, 'dist', path.replace(/\.ts$/, '.js')));
 const all = named.length > 0 ? named : testFiles(join(root, 'dist', 'test'));
-const cluster = all.filter((path) => path.includes(join('test', 'cluster')));
+const crowd = all.filter((path) => /cluster.crowd\.test\.js$/.test(path));
+const cluster = all.filter((path) => path.includes(join('test', 'cluster')) && !crowd.includes(path));
 const worlds = all.filter((path) => /simulation.worlds\.test\.js$/.test(path));
-const rest = all.filter((path) => !cluster.includes(path) && !worlds.includes(path));
+const rest = all.filter((path) => ![crowd, cluster, worlds].some((group) => group.includes(path)));
 const { waiting, busy } = named.length > 0 ? { waiting: rest, busy: [] } : sharingProcesses(rest);
 // Time without any result. What runs in the gaps may get a twentieth of a processor.
 const twoAtATime = ['--concurrency', '2', '--timeout', '30m'];
@@ -153,6 +154,7 @@ await Promise.all([
   runGroup('units that wait', waiting, ['--concurrency', '1', '--serial', '--timeout', '5m']),
   runGroup('units', busy, twoAtATime, { inTheGaps: true }),
 ]);
+await runGroup('crowd', crowd, ['--timeout', '20m']);
 await runGroup('simulated worlds', worlds, ['--timeout', '20m']);
 console.log(`# all: ${secondsSince(started)} s`);
 console.log(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);

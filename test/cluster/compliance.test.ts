@@ -247,7 +247,8 @@ test.serial(
       return out !== '' && !/no daily report|no node has examined|notices have waited/.test(out);
     });
     const live = await tableNow();
-    await cluster.operator.call('GetCheckpoint', { minSize: live.size });
+    // Of the node that is copied: another one may have the checkpoint before it.
+    await cluster.ask('osaka', (osaka) => osaka.call('GetCheckpoint', { minSize: live.size }));
     await person.stopAll();
     const copy = ['--data-dir', cluster.dataDirectory('osaka')];
     const copied = (await taactl(['compliance', 'status', ...copy, '-o', 'json'])).json() as unknown as Table;
