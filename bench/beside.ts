@@ -64,6 +64,8 @@ function status({ cluster: { files, ports } }: TaaTarget, build: string, caches:
   const timed = ['-c', 'TIMEFORMAT="%3U %3S"; time "$@"', 'bash', ...taactl];
   const ran = spawnSync('bash', [...timed, 'status', ...connection(files.administrator, ports)], {
     env: { XDG_CACHE_HOME: caches },
+    // With a socket as its input, bash takes itself for a remote shell and reads its startup file.
+    stdio: ['ignore', 'ignore', 'pipe'],
     encoding: 'utf8',
   });
   if (ran.status !== 0) throw new BenchError(ran.stderr);
