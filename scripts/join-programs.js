@@ -131,8 +131,8 @@ async function joinTaactl(outfile) {
     entryPoints: ['dist/cmd/taactl/program.js'],
     outfile,
     format: 'cjs',
-    minifyWhitespace: true,
-    minifySyntax: true,
+    // It never prints a stack.
+    minify: true,
     write: false,
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'joinedUrl' },
