@@ -1,5 +1,6 @@
 /** A ledger of a million leaves in a real data directory: what a start and a proof cost. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import { Ledger } from '../../src/audit/ledger.js';
 import type { LedgerImage, LedgerStore } from '../../src/audit/storage.js';
@@ -66,6 +67,8 @@ test('a million leaves on disk: opened within 2 s, and every proof within 5 ms',
     const rounds: number[] = [];
     // With no tile in memory, again and again until it is quiet: garbage collection and busy neighbours fall into some of them.
     while (rounds.length < 3 || (rounds.length < 20 && Math.min(...rounds) > PROOF_MS)) {
+      // Without a pause, all of them would fall into one busy tenth of a second.
+      if (rounds.length >= 3) await sleep(100);
       const cold = Ledger.restore(image, store);
       const [wallFrom, cpuFrom] = [performance.now(), cpuMs()];
       proof = await asked((done) => cold.inclusionProof(index, SIZE, done));
