@@ -13,7 +13,7 @@ import type { TaiInterval, TaiNs } from '../time/types.js';
 import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
 import type { MembershipStep } from '../verify/membership-chain.js';
 import type { FormerMember, Member, Membership } from '../verify/membership.js';
-import type { RegisterState } from './register.js';
+import type { RegisterState } from './register-state.js';
 import type { ReportsState } from './reports.js';
 import type { People } from '../verify/people.js';
 import type {

@@ -9,7 +9,7 @@ import { emptyOutbox } from './outbox.js';
 import { bornPeople } from './people.js';
 import { encodePolicy, partSince6, policyOfGenesis } from './policy.js';
 import { encodeRecord, leafRandom } from './records.js';
-import { bornRegister } from './register.js';
+import { RegisterState } from './register-state.js';
 import { bornReports } from './reports.js';
 import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
 
@@ -39,7 +39,7 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     commands: new CommandMemory(),
     delayable: new Map(),
     releases: new Map(),
-    register: bornRegister(),
+    register: new RegisterState(),
     outbox: emptyOutbox(),
     reports: bornReports(),
     spentKeys: new Map(),

@@ -10,49 +10,16 @@ import type { IncidentCause } from '../register/incidents.js';
 import { entryKinds, firstStage, type EntryKind } from '../register/kinds.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { personNamed } from '../verify/people.js';
-import { bornNames, type NamesState } from './names.js';
+import { MAX_ENTRIES } from './entry-rows.js';
 import { refuse, type CommandRefusal } from './refusals.js';
+import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } from './register-state.js';
 import type { State } from './state.js';
 import type { Turn } from './turn.js';
 
-/** Entries that are remembered. */
-export const MAX_ENTRIES = 4_096;
 /** People cannot open the last ones, so that there is always room for incidents. */
 const FOR_INCIDENTS = 256;
-export const MAX_DOCUMENTS = 65_536;
-/** Erased documents by which a node that was away recognises what it has to erase. The oldest are forgotten first. */
-export const MAX_ERASED = 4_096;
 /** How long a closed entry is remembered: what is due every year stays until it was done again. */
 const REMEMBERED = 400n * 86_400n * NS_PER_S;
-
-/** A file that every node keeps in its data directory. */
-export interface NamedDocument {
-  /** SHA-256(salt ‖ bytes). */
-  readonly hash: Uint8Array;
-  /** The record that named it first. */
-  readonly leaf: LeafIndex;
-}
-
-export interface RegisterState {
-  /** Number of the newest entry; 0 before the first. */
-  last: number;
-  /** By number, ascending. */
-  readonly entries: Map<number, Entry>;
-  /** By hash, hexadecimal, in the order in which records named them. */
-  readonly documents: Map<string, NamedDocument>;
-  /** The same for those that were erased. */
-  readonly erased: Map<string, NamedDocument>;
-  /** What else can be erased. */
-  readonly names: NamesState;
-}
-
-export const bornRegister = (): RegisterState => ({
-  last: 0,
-  entries: new Map(),
-  documents: new Map(),
-  erased: new Map(),
-  names: bornNames(),
-});
 
 // ---- entries -------------------------------------------------------------------------------------------------------
 

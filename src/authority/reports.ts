@@ -9,7 +9,8 @@ import { beginningOf, formatMonth, monthAt, type Month } from '../time/month.js'
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { currentMembership, knownMember } from './members.js';
 import { tell } from './outbox.js';
-import { MAX_DOCUMENTS, nameDocument } from './register.js';
+import { MAX_DOCUMENTS } from './register-state.js';
+import { nameDocument } from './register.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import type { State } from './state.js';
 import type { Testimony } from './testimony.js';

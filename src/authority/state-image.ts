@@ -1,6 +1,7 @@
 /**
  * Encodes the whole state, and decodes it. The encoding is deterministic: equal states give equal bytes, however they
- * were reached, so that nodes can compare digests. Decoding is strict: only what `encodeState` writes is accepted. A
+ * were reached, so that nodes can compare digests. Decoding is strict: only what `encodeState` writes is accepted (the lists of
+ * the register when they are first needed). A
  * snapshot of a newer format or state machine is refused with the remedy.
  */
 
@@ -21,8 +22,7 @@ import { outboxBody, readOutbox } from './outbox-image.js';
 import { emptyOutbox } from './outbox.js';
 import { bornPeople } from './people.js';
 import { encodePolicy, readClusterPolicy } from './policy.js';
-import { registerBody, readRegister } from './register-image.js';
-import { bornRegister } from './register.js';
+import { RegisterState } from './register-state.js';
 import { readReports, reportsBody } from './reports-image.js';
 import { bornReports } from './reports.js';
 import { refusalReasons, refuse, type CommandOutcome, type RefusalReason } from './refusals.js';
@@ -79,7 +79,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     commands: state.commands.pack(),
     delayable: delayableBody(state.delayable),
     releases: releasesBody(state.releases),
-    register: registerBody(state.register),
+    register: state.register.image(),
     outbox: outboxBody(state.outbox),
     reports: reportsBody(state.reports),
     interruptions: state.interruptions.length === 0 ? undefined : state.interruptions.map(interruptionBody),
@@ -179,7 +179,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     commands: readCommands(reader),
     delayable: readDelayable(reader),
     releases: reader.has('releases') ? readReleases(reader) : new Map<string, never>(),
-    register: reader.optionalMap('register', readRegister) ?? bornRegister(),
+    register: reader.optionalMap('register', (image) => new RegisterState(image)) ?? new RegisterState(),
     outbox: reader.optionalMap('outbox', readOutbox) ?? emptyOutbox(),
     reports: reader.optionalMap('reports', readReports) ?? bornReports(),
     spentKeys: reader.has('spentKeys') ? readSpentKeys(reader.value('spentKeys')) : new Map<string, never>(),

@@ -14,7 +14,7 @@ import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Dev
 import type { Outbox } from './outbox.js';
 import type { PeopleState } from './people.js';
 import type { CommandOutcome } from './refusals.js';
-import type { RegisterState } from './register.js';
+import type { RegisterState } from './register-state.js';
 import type { ReportsState } from './reports.js';
 import type { SpentKeys } from './spent-keys.js';
 import { SEAL_LASTS } from './seal.js';

@@ -4,7 +4,7 @@
  * has them on disk (`spread`): then no single disk can lose one that the log speaks of.
  */
 
-import type { RegisterState } from '../authority/register.js';
+import type { RegisterState } from '../authority/register-state.js';
 import { hexOf } from '../base/bytes.js';
 import { durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../time/types.js';
 import { BulkRequest } from './bulk-request.js';
@@ -15,6 +15,8 @@ import { encodeSnapshotMessage, PART_BYTES, type DocumentMessage } from './snaps
 const RATE = 4 << 20;
 /** How often peers are asked again whether they have a document. */
 const ASK_AGAIN = durNs(NS_PER_S);
+/** A start does not wait for thousands of documents to be gone through. */
+const FIRST_LOOK = 3n * NS_PER_S;
 const TIDY_EVERY = 3600n * NS_PER_S;
 /** Documents that peers asked this node to take and that no record names yet. */
 const MAX_OFFERED = 1_024;
@@ -62,6 +64,7 @@ export class Documents {
   #isStoring = false;
   /** The newest leaf whose documents were looked at, and how long the lists were. */
   #seen = { leaf: -1, documents: 0, erased: 0 };
+  readonly #lookFrom: bigint;
   #askAt = 0n;
   #tidyAt = 0n;
   #problem: string | null = null;
@@ -71,6 +74,7 @@ export class Documents {
     const { mono, timers, send } = deps;
     const net = { peers: () => this.#sources(), send, mono, timers, rate: RATE };
     this.#request = new BulkRequest(net, () => this.#next());
+    this.#lookFrom = mono() + FIRST_LOOK;
   }
 
   /** Documents that records name and this node still lacks. */
@@ -91,12 +95,13 @@ export class Documents {
   /** @param isCurrent this node has applied what the others have: an older state may call for the erasure of what was added anew */
   tick(isCurrent: boolean): void {
     const now = this.#deps.mono();
-    if (isCurrent) this.#look(now >= this.#askAt);
+    const mayLook = isCurrent && now >= this.#lookFrom;
+    if (mayLook) this.#look(now >= this.#askAt);
     if (now >= this.#askAt) {
       this.#askAt = now + ASK_AGAIN;
       for (const { hashes } of this.#waiting) this.#want(hashes);
     }
-    if (isCurrent && now >= this.#tidyAt) {
+    if (mayLook && now >= this.#tidyAt) {
       this.#tidyAt = now + TIDY_EVERY;
       const { documents } = this.#deps.register();
       // What cannot be removed now can be an hour later.

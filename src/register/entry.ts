@@ -66,7 +66,9 @@ export const MAX_SITES = 64;
 export const MAX_SUBSCRIBERS = 64;
 export const MAX_FILES = 64;
 /** The year 2243. */
-const LAST_DAY = 100_000;
+export const LAST_DAY = 100_000;
+/** The length of a site, a subscriber's id or a person's name. */
+export const NAME = { min: 1, max: 64 } as const;
 
 // ---- as CBOR: fields that are not there say nothing ---------------------------------------------------------------
 
@@ -79,14 +81,12 @@ export function readFields(reader: CborReader): Partial<EntryFields> {
   const day = (key: 'from' | 'until' | 'due') =>
     given(key, () => orNull(key, () => reader.uint(key, LAST_DAY)));
   const names = (key: 'sites' | 'subscribers', max: number) =>
-    given(key, () => reader.array(key, (value, path) => asText(value, { min: 1, max: 64 }, path), max));
+    given(key, () => reader.array(key, (value, path) => asText(value, NAME, path), max));
   return {
     ...given('of', () => orNull('of', () => reader.uint('of'))),
     ...names('sites', MAX_SITES),
     ...names('subscribers', MAX_SUBSCRIBERS),
-    ...given('responsible', () =>
-      orNull('responsible', () => reader.text('responsible', { min: 1, max: 64 })),
-    ),
+    ...given('responsible', () => orNull('responsible', () => reader.text('responsible', NAME))),
     ...day('from'),
     ...day('until'),
     ...day('due'),

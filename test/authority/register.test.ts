@@ -4,7 +4,8 @@ import test from 'ava';
 import { taiNs } from '../../src/time/types.js';
 import { bornState } from '../../src/authority/birth.js';
 import type { Order } from '../../src/authority/orders/index.js';
-import { MAX_ENTRIES, nameDocument, openIncident, type NewEntry } from '../../src/authority/register.js';
+import { MAX_ENTRIES } from '../../src/authority/entry-rows.js';
+import { nameDocument, openIncident, type NewEntry } from '../../src/authority/register.js';
 import { decodeState, encodeState } from '../../src/authority/state-image.js';
 import { Turn } from '../../src/authority/turn.js';
 import { sha256 } from '../../src/base/crypto.js';
@@ -81,7 +82,7 @@ test('an entry that cannot be is refused with the reason, and nothing of the ord
   }
   t.is(by('olga', open()).reason, 'ENTRY_NOT_ALLOWED');
   t.is(by('audrey', open(building)).reason, 'ROLE_NOT_ALLOWED');
-  t.deepEqual(cluster.authority.register(), registerOf().cluster.authority.register());
+  t.is(cluster.authority.register().image(), undefined);
 });
 
 test('nobody changes or closes an entry that is not as they saw it', (t) => {
@@ -199,8 +200,9 @@ test('entries and documents survive in the image of the state', (t) => {
   nameDocument(turn, { hash: sha256(text('a')), leaf: 7 });
   const image = encodeState(state, clusterId);
   const restored = decodeState(image, genesis);
-  t.deepEqual(restored.register, state.register);
   t.deepEqual(encodeState(restored, clusterId), image);
+  t.deepEqual(restored.register.entries, state.register.entries);
+  t.deepEqual(restored.register.documents, state.register.documents);
   t.deepEqual(
     [...restored.register.documents.values()].map(({ leaf }) => leaf),
     [2 ** 33, 2 ** 33],

@@ -1,7 +1,7 @@
 /** How documents reach every node: three of them on virtual time, each with a store of its own. */
 
 import test from 'ava';
-import { bornRegister, type RegisterState } from '../../src/authority/register.js';
+import { RegisterState } from '../../src/authority/register-state.js';
 import { Documents, isSpread, type Spread } from '../../src/node/documents.js';
 import { decodeSnapshotMessage, isAboutDocuments } from '../../src/node/snapshot-messages.js';
 import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../src/time/types.js';
@@ -12,9 +12,12 @@ import { documentOf, MemoryDocuments } from './memory-documents.js';
 
 const names = ['n1', 'n2', 'n3'];
 
+/** Seconds after its start at which a node first compares its files with the register. */
+const FIRST_LOOK = 3;
+
 class World {
   readonly scheduler = new Scheduler();
-  readonly register: RegisterState = bornRegister();
+  readonly register = new RegisterState();
   readonly nodes = new Map<string, { readonly store: MemoryDocuments; readonly documents: Documents }>();
   readonly away = new Set<string>();
   /** Nodes that have not applied yet what the others have. */
@@ -24,6 +27,7 @@ class World {
 
   constructor() {
     for (const node of names) this.start(node, new MemoryDocuments());
+    this.run(FIRST_LOOK);
   }
 
   start(node: string, store: MemoryDocuments): void {
@@ -161,7 +165,9 @@ test('a node that joins or was emptied gets every document again, in spite of a 
   world.at('n2').store.put(first?.hash ?? new Uint8Array(32), damaged, () => undefined);
   world.run(1);
   world.start('n1', new MemoryDocuments());
-  world.run(10);
+  world.run(FIRST_LOOK - 1);
+  t.is(world.at('n1').store.whole.size, 0, 'its start is not held up');
+  world.run(11);
   t.is(world.at('n1').store.whole.size, 4);
   t.is(world.at('n1').documents.lacking, 0);
 });
@@ -177,7 +183,7 @@ test('what is transferred when a node ends is not sent again', (t) => {
   t.true(part > 1_000_000 && part < 8_000_000, `${part}`);
   world.received.clear();
   world.start('n1', store);
-  world.run(5);
+  world.run(FIRST_LOOK + 5);
   t.true(store.has(hash));
   t.true((world.received.get('n1') ?? 0) < 8_000_000 - part + 600_000);
 });
@@ -192,7 +198,7 @@ test('a start from an old state would have erased what was added anew since, on 
     world.behind.add(node);
     world.start(node, store);
   }
-  world.run(1);
+  world.run(FIRST_LOOK + 1);
   world.register.erased.clear();
   world.name(hash, 3);
   world.behind.clear();
@@ -213,6 +219,7 @@ test('an erased document goes everywhere, and does not come back from a node tha
   const old = new MemoryDocuments();
   old.put(hash, plan, () => undefined);
   world.start('n3', old);
+  world.run(FIRST_LOOK + 1);
   t.deepEqual(world.spread(hash, 3)?.holders, []);
   t.deepEqual(world.holders(hash), []);
 });
