@@ -17,6 +17,7 @@ import {
   type Scene,
   type Wanted,
 } from '../finding.js';
+import type { PastRecord } from '../past.js';
 
 /** It has no steps: it is there, or not. */
 const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
@@ -55,8 +56,11 @@ function byWanted(
   if (each === 'authority') return () => entries;
   const byName = new Map<string | null, EntryFacts[]>();
   for (const entry of entries)
-    for (const name of each === 'site' ? entry.sites : entry.subscribers)
-      byName.set(name, [...(byName.get(name) ?? []), entry]);
+    for (const name of each === 'site' ? entry.sites : entry.subscribers) {
+      const known = byName.get(name);
+      if (known === undefined) byName.set(name, [entry]);
+      else known.push(entry);
+    }
   const ofAll = each === 'subscriber' ? (byName.get(EVERYBODY) ?? []) : [];
   return ({ site, subscriber }) =>
     [...(byName.get(site ?? subscriber) ?? []), ...ofAll].sort((a, b) => a.number - b.number);
@@ -64,7 +68,7 @@ function byWanted(
 
 /** @param stage that it must have reached; by default `held`, or the only one of a paper */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
-  const entries = scene.facts.entries.filter((entry) => entry.kind === kind && counts(scene, entry));
+  const entries = scene.facts.entries.filter((entry) => entry.kind === kind).filter(counting(scene));
   const isNeeded = entryKinds[kind].needed || drillDaysOf(kind, scene.facts.policy.drillDays) !== undefined;
   if (!isNeeded) return openCases(scene, entries).map((found) => named(kind, null, found));
   const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
@@ -80,9 +84,9 @@ export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): re
 
 /** Those of a kind that have come so far, and were not taken back. */
 export const entriesAt = (scene: Scene, kind: EntryKind, stage: string): readonly EntryFacts[] =>
-  scene.facts.entries.filter(
-    (entry) => entry.kind === kind && hasReached(entry, stage) && counts(scene, entry),
-  );
+  scene.facts.entries
+    .filter((entry) => entry.kind === kind && hasReached(entry, stage))
+    .filter(counting(scene));
 
 const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
   stagesOf(kind).indexOf(stage) >= stagesOf(kind).indexOf(wanted);
@@ -91,11 +95,16 @@ const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
 const CLOSINGS = 4_096;
 
 /** A paper ends when it is closed. Work that was closed counts if it was done, which only its record says. */
-function counts({ past }: Scene, entry: EntryFacts): boolean {
-  if (entry.closed === null) return true;
-  if (isPaper(entry.kind)) return false;
-  const closing = past.records({ type: 'entryClosed' }, CLOSINGS).find(({ leaf }) => leaf === entry.changed);
-  return closing?.fields.text('outcome') === 'done';
+function counting({ past }: Scene): (entry: EntryFacts) => boolean {
+  let closings: ReadonlyMap<number, PastRecord> | undefined;
+  return ({ kind, closed, changed }) => {
+    if (closed === null) return true;
+    if (isPaper(kind)) return false;
+    closings ??= new Map(
+      past.records({ type: 'entryClosed' }, CLOSINGS).map((record) => [record.leaf, record]),
+    );
+    return closings.get(changed)?.fields.text('outcome') === 'done';
+  };
 }
 
 function named(kind: EntryKind, of: string | null, found: Finding): Finding {
