@@ -62,7 +62,7 @@ async function factsAt(connection: Connection): Promise<ClusterFacts> {
     connection.call('ListPeople', {}),
     connection.call('ListClients', {}),
     connection.call('ListSubscribers', {}),
-    entriesIn(connection),
+    entriesIn(connection, { withoutTexts: true }),
   ]);
   const permits = policy.approvals.find(({ orders }) => orders === 'permits');
   return {

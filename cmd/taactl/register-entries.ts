@@ -70,8 +70,10 @@ export async function entriesOf({ connection }: Connected): Promise<readonly Kno
 }
 
 /** Of the node that is asked first. */
-export const entriesIn = async (connection: Connected['connection']): Promise<readonly KnownEntry[]> =>
-  (await connection.call('ListEntries', {})).value.entries.map(known);
+export const entriesIn = async (
+  connection: Connected['connection'],
+  wish: { readonly withoutTexts?: boolean } = {},
+): Promise<readonly KnownEntry[]> => (await connection.call('ListEntries', wish)).value.entries.map(known);
 
 export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);

@@ -1,7 +1,7 @@
 /** The register of a node as the gRPC services see it: entries with their texts, and the documents on its disk. */
 
 import { documentsNamedBy, orderIn } from '../authority/orders/index.js';
-import type { RegisterState } from '../authority/register.js';
+import type { RegisterState } from '../authority/register-state.js';
 import { hexOf } from '../base/bytes.js';
 import { parse } from '../base/cbor-reader.js';
 import type { NodeCore } from '../node/node.js';
@@ -32,9 +32,16 @@ export class ServedRegister implements RegisterDoor {
     this.#core = core;
   }
 
-  async entries(): ReturnType<RegisterDoor['entries']> {
+  async entries({
+    withoutTexts,
+  }: Parameters<RegisterDoor['entries']>[0]): ReturnType<RegisterDoor['entries']> {
     const { entries, erased } = this.#state;
-    return Promise.all([...entries.values()].map(async (entry) => this.#message(entry, erased)));
+    return Promise.all(
+      [...entries.values()].map(async (entry) => {
+        const texts = entry.texts === null || withoutTexts ? NO_TEXTS : await this.#textsOf(entry.texts);
+        return messageOf(entry, texts, erased);
+      }),
+    );
   }
 
   async documents(): ReturnType<RegisterDoor['documents']> {
@@ -57,7 +64,11 @@ export class ServedRegister implements RegisterDoor {
     if (role === 'auditor' && !this.#isForAuditors(hash))
       throw new RpcError('ROLE_NOT_ALLOWED', 'this document is only for those who run the TAA');
     const { store } = this.#parts;
-    const piece = await asked<DocumentPiece | null>((done) => store.read(hash, at, PIECE, done));
+    // Its file may still be there for some seconds.
+    const isErased = this.#state.erased.has(hexOf(hash));
+    const piece = isErased
+      ? null
+      : await asked<DocumentPiece | null>((done) => store.read(hash, at, PIECE, done));
     if (piece !== null) return piece;
     const isNamed = this.#state.documents.has(hexOf(hash));
     throw isNamed
@@ -145,42 +156,43 @@ export class ServedRegister implements RegisterDoor {
     }
     return names;
   }
+}
 
-  async #message(
-    entry: Entry,
-    erased: RegisterState['erased'],
-  ): Promise<Awaited<ReturnType<RegisterDoor['entries']>>[number]> {
-    const texts = entry.texts === null ? NO_TEXTS : await this.#textsOf(entry.texts);
-    const { title, people, note, files } = texts ?? NO_TEXTS;
-    return {
-      number: String(entry.number),
-      kind: entry.kind,
-      stage: entry.stage,
-      of: String(entry.of ?? 0),
-      sites: [...entry.sites],
-      subscribers: [...entry.subscribers],
-      responsible: entry.responsible ?? '',
-      fromDay: entry.from ?? 0,
-      untilDay: entry.until ?? 0,
-      dueDay: entry.due ?? 0,
-      readers: entry.readers,
-      documents: entry.documents.map((hash, n) => ({
-        hash,
-        name: files[n] ?? '',
-        erased: erased.has(hexOf(hash)),
-      })),
-      texts: entry.texts ?? new Uint8Array(0),
-      textsMissing: texts === null,
-      title,
-      people,
-      note,
-      openedLeaf: String(entry.opened),
-      changedLeaf: String(entry.changed),
-      closedTaiNs: String(entry.closed ?? 0),
-      sinceTaiNs: String(entry.since ?? 0),
-      expectedTaiNs: String(entry.expected ?? 0),
-    };
-  }
+/** @param texts null: not on this node */
+function messageOf(
+  entry: Entry,
+  texts: EntryTexts | null,
+  erased: RegisterState['erased'],
+): Awaited<ReturnType<RegisterDoor['entries']>>[number] {
+  const { title, people, note, files } = texts ?? NO_TEXTS;
+  return {
+    number: String(entry.number),
+    kind: entry.kind,
+    stage: entry.stage,
+    of: String(entry.of ?? 0),
+    sites: [...entry.sites],
+    subscribers: [...entry.subscribers],
+    responsible: entry.responsible ?? '',
+    fromDay: entry.from ?? 0,
+    untilDay: entry.until ?? 0,
+    dueDay: entry.due ?? 0,
+    readers: entry.readers,
+    documents: entry.documents.map((hash, n) => ({
+      hash,
+      name: files[n] ?? '',
+      erased: erased.has(hexOf(hash)),
+    })),
+    texts: entry.texts ?? new Uint8Array(0),
+    textsMissing: texts === null,
+    title,
+    people,
+    note,
+    openedLeaf: String(entry.opened),
+    changedLeaf: String(entry.changed),
+    closedTaiNs: String(entry.closed ?? 0),
+    sinceTaiNs: String(entry.since ?? 0),
+    expectedTaiNs: String(entry.expected ?? 0),
+  };
 }
 
 const spreadOf = (

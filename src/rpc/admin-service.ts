@@ -113,7 +113,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       return { leader: (await admin.transferLeadership(node === '' ? null : node)) ?? '' };
     },
 
-    ListEntries: async () => ({ entries: [...(await register.entries())] }),
+    ListEntries: async (request) => ({ entries: [...(await register.entries(request))] }),
 
     ListDocuments: async () => ({ documents: [...(await register.documents())] }),
 

@@ -153,7 +153,7 @@ export interface AdminDoor {
 
 /** The register and its documents. */
 export interface RegisterDoor {
-  entries(): Promise<readonly Complete<RegisterEntry__Output>[]>;
+  entries(wish: { readonly withoutTexts: boolean }): Promise<readonly Complete<RegisterEntry__Output>[]>;
   documents(): Promise<readonly Complete<StoredDocument__Output>[]>;
   /** Rejects NOT_FOUND, and ROLE_NOT_ALLOWED if its entry is not for this caller. */
   read(hash: Uint8Array, at: number, caller: Caller): Promise<DocumentPiece>;

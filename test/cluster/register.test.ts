@@ -8,7 +8,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import { fetchSalted, sendDocument } from '../../src/operator/documents.js';
 import { filledIn } from '../practice/samples.js';
+import { unhex } from '../verify/random.js';
 import { commandLine } from './command-line.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'register-'));
@@ -72,6 +74,7 @@ test.serial(
     const fetched = await admin('document', 'get', hash, '--out', file('again.pdf'));
     t.is(fetched.code, 0, fetched.err);
     t.true(readFileSync(file('again.pdf')).equals(plan));
+    const salted = await fetchSalted(cluster.operator, unhex(hash));
     const erased = await admin('document', 'erase', hash, '--reason', 'names a person');
     t.is(erased.code, 0, erased.err);
     await until(() => cluster.names.every((node) => count(node) === 2));
@@ -79,6 +82,11 @@ test.serial(
       cluster.names.map(count),
       cluster.names.map(() => 2),
     );
+    await sendDocument(cluster.operator, { ...salted, hash: unhex(hash) });
+    const gone = await admin('document', 'get', hash, '--out', file('gone.pdf'));
+    t.regex(gone.err, /erased/, 'a file that is there does not bring it back');
+    const [bare] = (await cluster.operator.call('ListEntries', { withoutTexts: true })).value.entries;
+    t.like(bare, { kind: 'fire-alarm', title: '', textsMissing: false });
     t.is((await admin('register', 'close', '1', '--reason', 'replaced')).code, 0);
     t.regex((await admin('register', 'close', '1', '--reason', 'again')).err, /ENTRY_CLOSED/);
     const verified = await admin('audit', 'verify');
