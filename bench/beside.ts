@@ -10,14 +10,14 @@ import { whenInterrupted } from './interrupt.js';
 import { cpuSeconds, workDirectory } from './machine.js';
 import { optionError, optionsOf, positive } from './options.js';
 import { print } from './print.js';
-import { median, rounded } from './statistics.js';
+import { median, medianInterval, rounded } from './statistics.js';
 import { TaaTarget } from './taa-target.js';
 
 const USAGE = '--checkout DIRECTORY, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
 /** Code is slower until V8 has compiled it. */
 export const WARM_MS = 10_000;
 
-type Figures = Readonly<Record<string, number>>;
+export type Figures = Readonly<Record<string, number>>;
 
 export async function beside(args: readonly string[]): Promise<void> {
   const defaults = { checkout: '', concurrency: '64', rounds: '5', seconds: '3', dir: '/var/tmp' };
@@ -77,11 +77,14 @@ export const appendsOf =
   (concurrency: number, runMs: number) =>
   async (target: TaaTarget, warmMs = runMs / 4): Promise<Figures> => {
     await target.followLeader();
-    const { opsPerSecond, p50Ms } = await closedLoop(target, concurrency, { warmMs, runMs });
-    return { opsPerSecond, p50Ms };
+    const { opsPerSecond, p50Ms, serverCpuSecondsPer1000 } = await closedLoop(target, concurrency, {
+      warmMs,
+      runMs,
+    });
+    return { opsPerSecond, p50Ms, serverCpuSecondsPer1000 };
   };
 
-/** Medians of each figure, and of its ratio within a round. */
+/** Medians of each figure and of its ratio within a round, and where that ratio lies. The two take turns in going first. */
 export async function inTurns(
   own: TaaTarget,
   other: TaaTarget,
@@ -89,18 +92,36 @@ export async function inTurns(
   measure: (target: TaaTarget) => Promise<Figures>,
 ) {
   const pairs: (readonly [Figures, Figures])[] = [];
-  for (let round = 0; round < rounds; round++) pairs.push([await measure(own), await measure(other)]);
-  const medians = (pick: (one: number, theirs: number) => number): Figures =>
+  for (let round = 0; round < rounds; round++) pairs.push(await pairOf(own, other, round, measure));
+  return compared(pairs);
+}
+
+export async function pairOf(
+  own: TaaTarget,
+  other: TaaTarget,
+  round: number,
+  measure: (target: TaaTarget) => Promise<Figures>,
+): Promise<readonly [Figures, Figures]> {
+  if (round % 2 === 0) return [await measure(own), await measure(other)];
+  const theirs = await measure(other);
+  return [await measure(own), theirs];
+}
+
+export function compared(pairs: readonly (readonly [Figures, Figures])[]) {
+  const each = <T>(pick: (one: number, theirs: number) => number, sum: (values: number[]) => T) =>
     Object.fromEntries(
       Object.keys(pairs[0]?.[0] ?? {}).map((name) => [
         name,
-        rounded(median(pairs.map(([one, theirs]) => pick(one[name] ?? NaN, theirs[name] ?? NaN)))),
+        sum(pairs.map(([one, theirs]) => pick(one[name] ?? NaN, theirs[name] ?? NaN))),
       ]),
     );
+  const middle = (values: number[]): number => rounded(median(values));
+  const ratio = (one: number, theirs: number): number => one / theirs;
   return {
-    this: medians((one) => one),
-    beside: medians((_, theirs) => theirs),
-    ratio: medians((one, theirs) => one / theirs),
+    this: each((one) => one, middle),
+    beside: each((_, theirs) => theirs, middle),
+    ratio: each(ratio, middle),
+    ratio95: each(ratio, (values) => medianInterval(values).map(rounded)),
   };
 }
 

@@ -7,6 +7,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openForInspection } from '../src/store/data-directory.js';
+import { age } from './ageing.js';
 import { closedLoop, type Sample } from './closed-loop.js';
 import { whenInterrupted } from './interrupt.js';
 import { fdatasyncMs, workDirectory } from './machine.js';
@@ -21,7 +22,6 @@ const USAGE = '--appends 10000000, --concurrency 64, --rounds 5, --seconds 3, --
  * whole log.
  */
 const AGEING_CONCURRENCY = 128;
-const AGEING_MS = 5_000;
 
 interface Options {
   readonly appends: number;
@@ -40,7 +40,7 @@ export async function compaction(args: readonly string[]): Promise<void> {
   try {
     const old = await TaaTarget.start(join(directory, 'old'));
     targets.push(old);
-    const appends = await age(old, options.appends);
+    const appends = await age(old, options.appends, AGEING_CONCURRENCY);
     const fresh = await TaaTarget.start(join(directory, 'fresh'));
     targets.push(fresh);
     const samples: { readonly old: Sample; readonly fresh: Sample }[] = [];
@@ -70,18 +70,6 @@ export async function compaction(args: readonly string[]): Promise<void> {
     orderly();
     removeDirectory();
   }
-}
-
-/** Appends at least `appends` records; returns how many were appended. */
-async function age(target: TaaTarget, appends: number): Promise<number> {
-  let done = 0;
-  while (done < appends) {
-    await target.followLeader();
-    const { opsPerSecond } = await closedLoop(target, AGEING_CONCURRENCY, { warmMs: 0, runMs: AGEING_MS });
-    done += Math.round((opsPerSecond * AGEING_MS) / 1000);
-    console.error(`${done} of ${appends} appended, ${Math.round(opsPerSecond)}/s`);
-  }
-  return done;
 }
 
 async function measure(target: TaaTarget, { concurrency, runMs }: Options): Promise<Sample> {

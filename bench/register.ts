@@ -1,6 +1,6 @@
 /**
  * What a full register costs: appends and the start of a node beside a cluster without one, `taactl compliance status`, and a large
- * document on its way to all nodes while a TSA is audited. ./month.ts has the table of the criteria at millions of records.
+ * document on its way to all nodes while a TSA is audited. `--records` makes the log longer before the table is asked for.
  */
 
 import { execFile } from 'node:child_process';
@@ -14,54 +14,67 @@ import { documentOf, sendDocument } from '../src/operator/documents.js';
 import { signAndSubmit } from '../src/operator/ordering.js';
 import { MAX_DOCUMENT } from '../src/store/documents.js';
 import { connection } from '../test/cluster/command-line.js';
-import { appendsOf, inTurns, restart, WARM_MS } from './beside.js';
+import { age } from './ageing.js';
+import { appendsOf, compared, inTurns, pairOf, restart, WARM_MS, type Figures } from './beside.js';
 import { CommitWatch } from './commit-watch.js';
 import { BenchError } from './errors.js';
 import { fillRegister } from './full-register.js';
 import { whenInterrupted } from './interrupt.js';
-import { watchOthers, workDirectory } from './machine.js';
+import { workDirectory } from './machine.js';
 import { optionError, optionsOf, positive } from './options.js';
 import { print } from './print.js';
 import { median, rounded } from './statistics.js';
 import { TaaTarget } from './taa-target.js';
 
-const USAGE = '--entries 1000, --gigabytes 10, --megabytes 20, --rounds 5, --seconds 2, --dir /var/tmp';
-const CONCURRENCY = 64;
+const USAGE =
+  '--entries 1000, --gigabytes 10, --megabytes 20, --starts 60, --lives 6, --rounds 10, --records 0, --dir /var/tmp';
+const appends = appendsOf(64, 1_000);
+const AGEING_CONCURRENCY = 2_048;
 const AUDIT_EVERY_NS = 250_000_000n;
 /** Audits are counted for so long before the document is sent. */
 const CALM_MS = 5_000;
 
-export async function register(args: readonly string[]): Promise<void> {
-  const defaults = { entries: '1000', gigabytes: '10', megabytes: '20', rounds: '5', seconds: '2' };
-  const values = optionsOf(args, { ...defaults, dir: '/var/tmp' }, USAGE);
-  const entries = Math.floor(positive('entries', values.entries, 1, USAGE));
+function readOptions(args: readonly string[]) {
+  const sizes = { entries: '1000', gigabytes: '10', megabytes: '20', records: '0' };
+  const values = optionsOf(
+    args,
+    { ...sizes, starts: '60', lives: '6', rounds: '10', dir: '/var/tmp' },
+    USAGE,
+  );
+  const count = (name: keyof typeof values, least: number): number =>
+    Math.floor(positive(name, values[name], least, USAGE));
+  const entries = count('entries', 0);
   const each = Math.ceil((1e9 * positive('gigabytes', values.gigabytes, 0.001, USAGE)) / entries);
   const large = Math.ceil(1e6 * positive('megabytes', values.megabytes, 0.001, USAGE));
-  if (Math.max(each, large) > MAX_DOCUMENT) throw optionError('a document has at most 20 MB', USAGE);
-  const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
-  const appends = appendsOf(CONCURRENCY, 1000 * positive('seconds', values.seconds, 0.1, USAGE));
-  const directory = workDirectory(values.dir);
+  if (large > MAX_DOCUMENT || (entries > 0 && each > MAX_DOCUMENT))
+    throw optionError('a document has at most 20 MB', USAGE);
+  return {
+    ...{ entries, each: entries > 0 ? each : 0, large, records: count('records', 0), dir: values.dir },
+    ...{ starts: count('starts', 1), lives: count('lives', 1), rounds: count('rounds', 1) },
+  };
+}
+
+export async function register(args: readonly string[]): Promise<void> {
+  const { entries, each, large, records, starts, lives, rounds, dir } = readOptions(args);
+  const directory = workDirectory(dir);
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
   const targets: TaaTarget[] = [];
-  const tell = (of: string, figures: object): void => print({ bench: 'register', of, ...figures });
+  const sizes = { entries, gigabytes: rounded((entries * each) / 1e9) };
+  const tell = (of: string, figures: object): void => print({ bench: 'register', of, ...sizes, ...figures });
   try {
     const full = await TaaTarget.start(join(directory, 'full'));
     targets.push(full);
     await fillRegister(full.cluster, entries, each);
-    tell('compliance status', { entries, ...(await complianceStatus(full.cluster, rounds)) });
-    tell('document', { bytes: large, ...(await documentUnderAudits(full.cluster, large)) });
     const none = await TaaTarget.start(join(directory, 'none'));
     targets.push(none);
-    const sizes = { entries, gigabytes: rounded((entries * each) / 1e9) };
-    tell('start', { ...sizes, ...(await inTurns(full, none, rounds, restart)) });
-    for (const target of targets) await appends(target, WARM_MS);
-    const others = watchOthers(targets.flatMap(({ pids }) => pids));
-    tell('appends', {
-      ...sizes,
-      ...(await inTurns(full, none, rounds, appends)),
-      otherCpu: rounded(others()),
-    });
+    // While nothing but the register tells the two apart.
+    tell('start', await inTurns(full, none, starts, restart));
+    tell('appends', await appendsInLives(full, none, lives, rounds));
+    await targets.pop()?.close();
+    tell('document', { bytes: large, ...(await documentUnderAudits(full.cluster, large)) });
+    await age(full, records, AGEING_CONCURRENCY);
+    tell('compliance status', await complianceStatus(full.cluster, rounds));
   } finally {
     for (const target of targets) await target.close();
     orderly();
@@ -69,8 +82,29 @@ export async function register(args: readonly string[]): Promise<void> {
   }
 }
 
-/** As a process of its own, from its start to its end. The first time, a node reads the titles of all entries from its disk. */
-async function complianceStatus({ files, ports }: LabCluster, rounds: number) {
+/**
+ * Two clusters that are the same differ by some per cent for as long as their processes live (`--entries 0` shows it), so all nodes are
+ * started again and again.
+ */
+async function appendsInLives(full: TaaTarget, none: TaaTarget, lives: number, rounds: number) {
+  const pairs: (readonly [Figures, Figures])[] = [];
+  for (let life = 0; life < lives; life++) {
+    console.error(`life ${life + 1} of ${lives}`);
+    await pairOf(full, none, life, async (target) => {
+      const { cluster } = target;
+      await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
+      await Promise.all(cluster.names.map((node) => cluster.startNode(node)));
+      return appends(target, WARM_MS);
+    });
+    for (let round = 0; round < rounds; round++) pairs.push(await pairOf(full, none, life + round, appends));
+  }
+  return compared(pairs);
+}
+
+/** As a process of its own, from its start to its end. */
+async function complianceStatus(cluster: LabCluster, rounds: number) {
+  const { files, ports } = cluster;
+  const records = Number((await cluster.status()).value.logSize);
   const program = join(import.meta.dirname, '../cmd/taactl.js');
   const args = [program, 'compliance', 'status', ...connection(files.administrator, ports)];
   const times: number[] = [];
@@ -83,7 +117,7 @@ async function complianceStatus({ files, ports }: LabCluster, rounds: number) {
     if (!/\d+ green/.test(out)) throw new BenchError(err);
     times.push(performance.now() - begun);
   }
-  return { firstMs: rounded(times[0] ?? NaN), ms: rounded(median(times.slice(1))) };
+  return { records, firstMs: rounded(times[0] ?? NaN), ms: rounded(median(times.slice(1))) };
 }
 
 async function documentUnderAudits(cluster: LabCluster, size: number) {

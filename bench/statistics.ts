@@ -16,3 +16,17 @@ export function median(values: readonly number[]): number {
 export function rounded(value: number): number {
   return Math.abs(value) >= 100 ? Math.round(value) : Number(value.toPrecision(3));
 }
+
+/** Where the median of what was sampled lies, with a confidence of 95 % and whatever its distribution; of fewer than six values, their range. */
+export function medianInterval(values: readonly number[]): readonly [number, number] {
+  const ascending = [...values].sort((a, b) => a - b);
+  const { length } = ascending;
+  // The median lies below the value at `outside` as often as at most that many of `length` coins show heads.
+  let [outside, exactly] = [0, 2 ** -length];
+  for (let atMost = exactly; ; outside++) {
+    exactly *= (length - outside) / (outside + 1);
+    atMost += exactly;
+    if (atMost > 0.025) break;
+  }
+  return [ascending[outside] ?? Number.NaN, ascending[length - 1 - outside] ?? Number.NaN];
+}
