@@ -8,13 +8,38 @@ import { equalBytes } from '../base/bytes.js';
 import { EVERYBODY, type Entry } from '../register/entry.js';
 import { taiNs } from '../time/types.js';
 import { tell } from './outbox.js';
+import { refuse, type CommandRefusal } from './refusals.js';
+import type { State } from './state.js';
 import type { Turn } from './turn.js';
 
-/** Null: nobody. */
-const concerned = ({ kind, subscribers }: Entry): readonly string[] | 'all' | null => {
-  if (kind !== 'incident' || subscribers.length === 0) return null;
-  return subscribers.includes(EVERYBODY) ? 'all' : subscribers;
-};
+type Audience = readonly string[] | 'all';
+
+const concerned = ({ kind, subscribers }: Pick<Entry, 'kind' | 'subscribers'>): Audience =>
+  kind !== 'incident' ? [] : subscribers.includes(EVERYBODY) ? 'all' : subscribers;
+
+function without({ devices, outbox }: State, these: Audience, those: Audience): Audience {
+  if (those === 'all') return [];
+  if (those.length === 0) return these;
+  const named =
+    these === 'all'
+      ? [...[...devices.values()].map(({ device }) => device.subscriber), ...outbox.subscribers.keys()]
+      : these;
+  const left = new Set(those);
+  return named.filter((subscriber) => !left.has(subscriber));
+}
+
+/** Who has heard that an incident began must hear of its end. Why these subscribers cannot take the place of its own, or null. */
+export function faultOfNarrowing(entry: Entry, subscribers = entry.subscribers): CommandRefusal | null {
+  const [told, now] = [concerned(entry), concerned({ kind: entry.kind, subscribers })];
+  const dropped =
+    now === 'all' ? [] : told === 'all' ? [EVERYBODY] : told.filter((one) => !now.includes(one));
+  return dropped.length === 0
+    ? null
+    : refuse(
+        'ENTRY_NOT_ALLOWED',
+        `who was told of it must hear of its end; name ${dropped.join(', ')} again`,
+      );
+}
 
 const instantOrNone = (value: bigint | null) => (value === null ? undefined : taiNs(value));
 
@@ -34,16 +59,21 @@ function tellOfPractice(turn: Turn, before: Entry | null, now: Entry, leaf: Leaf
 }
 
 function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
-  const subscribers = concerned(now);
-  if (subscribers === null) return;
+  const told = before === null ? [] : concerned(before);
   const incident = String(now.number);
   const expected = instantOrNone(now.expected);
   const since = sinceOf(now, turn);
-  const isNew = before === null || concerned(before) === null;
-  if (now.closed !== null)
-    tell(turn, { kind: 'incidentClosed', leaf, subscribers, facts: { incident, since, until: turn.time } });
-  else if (isNew)
-    tell(turn, { kind: 'incidentOpened', leaf, subscribers, facts: { incident, since, expected } });
-  else if (now.expected !== before.expected)
-    tell(turn, { kind: 'incidentChanged', leaf, subscribers, facts: { incident, expected } });
+  if (now.closed !== null) {
+    tell(turn, {
+      kind: 'incidentClosed',
+      leaf,
+      subscribers: told,
+      facts: { incident, since, until: turn.time },
+    });
+    return;
+  }
+  const added = without(turn.state, concerned(now), told);
+  tell(turn, { kind: 'incidentOpened', leaf, subscribers: added, facts: { incident, since, expected } });
+  if (now.expected !== before?.expected)
+    tell(turn, { kind: 'incidentChanged', leaf, subscribers: told, facts: { incident, expected } });
 }

@@ -128,6 +128,29 @@ test('subscribers hear of an incident that concerns them: its beginning, the exp
   t.deepEqual(typesOf(by('olga', close(1))), ['entryClosed']);
 });
 
+test('subscribers who were added to an incident did not hear that it began, and those taken out not that it ended', (t) => {
+  const { cluster, change, close, by } = registerOf();
+  const told = ({ records }: Step) =>
+    records.slice(1).map((notice) => [notice.get('kind'), notice.get('subscribers')]);
+  cluster.device('a');
+  const [{ subscriber: other = '' } = {}] = cluster.authority.devices();
+  by('olga', open({ kind: 'incident', fields: { subscribers: ['x-1'] } }));
+  t.deepEqual(told(by('olga', change(1, { subscribers: ['x-1', 'x-2'], expected: cluster.now + DAY }))), [
+    ['incidentOpened', ['x-2']],
+    ['incidentChanged', ['x-1']],
+  ]);
+  t.regex(detailOf(by('olga', change(1, { subscribers: ['x-2'] }))), /name x-1 again/);
+  t.deepEqual(told(by('olga', change(1, { subscribers: ['all'] }))), [['incidentOpened', [other]]]);
+  t.regex(detailOf(by('olga', change(1, { subscribers: ['x-1', 'x-2'] }))), /name all again/);
+  t.deepEqual(told(by('olga', close(1))), [['incidentClosed', undefined]]);
+  by('olga', open({ kind: 'training', fields: { subscribers: ['x-1'] } }));
+  t.deepEqual(
+    typesOf(by('olga', change(2, { subscribers: [] }))),
+    ['entryChanged'],
+    'nobody was told of a paper',
+  );
+});
+
 test('a closed entry leaves the state after more than a year; its documents stay', (t) => {
   const { cluster, close, by } = registerOf();
   by('olga', open(building, building));

@@ -1,7 +1,7 @@
 import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, stagesOf } from '../../register/kinds.js';
-import { tellOfEntry } from '../entry-notices.js';
+import { faultOfNarrowing, tellOfEntry } from '../entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { documentsOf, faultOfFields, nameDocument, noRoomFor, openEntryOf } from '../register.js';
 import { orderKind } from './kind.js';
@@ -47,7 +47,10 @@ export const changeEntry = orderKind(
       if (!stagesOf(entry.kind).includes(stage))
         return refuse('ENTRY_NOT_ALLOWED', `its stages are ${stagesOf(entry.kind).join(', ')}`);
       const named = documentsOf(order.change);
-      const fault = faultOfFields(turn.state, order.change, entry) ?? noRoomFor(register, named);
+      const fault =
+        faultOfFields(turn.state, order.change, entry) ??
+        faultOfNarrowing(entry, order.change.subscribers) ??
+        noRoomFor(register, named);
       if (fault !== null) return fault;
       const leaf = record();
       const changed = { ...entry, ...order.change, stage, changed: leaf };
