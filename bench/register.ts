@@ -83,8 +83,7 @@ export async function register(args: readonly string[]): Promise<void> {
 }
 
 /**
- * Two clusters that are the same differ by some per cent for as long as their processes live (`--entries 0` shows it), so all nodes are
- * started again and again.
+ * One life of a process differs from the next by some per cent, so all nodes are started again and again.
  */
 async function appendsInLives(full: TaaTarget, none: TaaTarget, lives: number, rounds: number) {
   const pairs: (readonly [Figures, Figures])[] = [];
