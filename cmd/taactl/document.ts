@@ -21,7 +21,7 @@ const add = command(
     await withConnection(flags, session, (connected) => sendAll(connected, documents));
     const rows = documents.map((document) => ({
       name: document.name,
-      bytes: document.bytes.length,
+      bytes: document.size,
       hash: hexOf(document.hash),
     }));
     print(session, flags, { documents: rows }, () =>

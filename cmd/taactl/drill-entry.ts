@@ -13,7 +13,7 @@ import { RpcError } from '../../src/wire/rpc-error.js';
 import { documentMaker, sendAll, textsDocument } from './entry-options.js';
 import { requireVersion } from './orders.js';
 import { CliError, exitCodes, messageOf, usageError } from './outcome.js';
-import { entryNumbered, today, type KnownEntry } from './register-entries.js';
+import { entryNumbered, today, withTexts, type KnownEntry } from './register-entries.js';
 import { numbersIn } from './register-steps.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
 import { printable, renderFields } from './table.js';
@@ -174,7 +174,7 @@ async function attach(
     note,
     files,
     documents,
-  } = await entryNumbered(holding, number);
+  } = await withTexts(holding, await entryNumbered(holding, number));
   const file = make(bytesOf(`${protocol.join('\n')}\n`));
   const name = `protocol-${documents.length + 1}.txt`;
   const names = [...documents.map((_, at) => files[at] ?? ''), name];

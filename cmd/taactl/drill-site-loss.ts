@@ -8,7 +8,7 @@ import { LogReader } from '../../src/operator/log-reader.js';
 import { readCertificateRecord } from '../../src/verify/audit-records.js';
 import type { GetStatusResponse__Output as Status } from '../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { drillFailed, stopwatch, type Drill, type Holding } from './drill-entry.js';
-import { sitesAs, surroundingOf } from './entry-options.js';
+import { sitesAs, surroundingOf } from './entry-names.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import type { Connected } from './settings.js';
 

@@ -1,12 +1,12 @@
-/** What people say of an entry on the command line, and what an order makes of it: days, people, sites, documents, texts. */
+/** What people say of an entry on the command line, and what an order makes of it: days, documents, texts. */
 
 import { basename } from 'node:path';
+import { equalBytes } from '../../src/base/bytes.js';
 import { fileKinds, readNamedFile } from '../../src/files/named-file.js';
 import { readDay } from '../../src/files/written-day.js';
 import { WrittenValueError } from '../../src/files/written-value.js';
 import type { Document } from '../../src/operator/documents.js';
-import { ELSEWHERE, readers, type EntryFields } from '../../src/register/entry.js';
-import type { Fault } from '../../src/register/entry-list.js';
+import { readers, type EntryFields } from '../../src/register/entry.js';
 import { encodeTexts, MAX_TITLE, type EntryTexts } from '../../src/register/texts.js';
 import { parseInstant } from './durations.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
@@ -66,8 +66,6 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
     given(name, flags[name], (text) => parseInstant(`--${name}`, text));
   return {
     ...given('of', flags.of, (of) => of),
-    ...given('sites', flags.site, (sites) => [...sites]),
-    ...given('subscribers', flags.subscriber, (subscribers) => [...subscribers]),
     ...day('from'),
     ...day('until'),
     ...day('due'),
@@ -77,56 +75,16 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
   };
 }
 
-/** Who may stand in the log, and where members stand. */
-export interface Surrounding {
-  readonly people: readonly string[];
-  readonly sites: readonly string[];
-}
-
-export async function surroundingOf({ connection }: Connected): Promise<Surrounding> {
-  const { people } = (await connection.call('ListPeople', {})).value;
-  const { nodes } = (await connection.call('GetStatus', {})).value;
-  return {
-    // Also who is suspended: the cluster refuses that name, which would otherwise pass for that of an outsider.
-    people: people.map(({ name }) => name),
-    sites: [...new Set(nodes.map(({ site }) => site))],
-  };
-}
-
-/**
- * The sites as the cluster writes them: nobody looks for the papers of one that is misspelt.
- * @param isNew take also those at which no node stands yet
- */
-export function sitesAs(
-  named: readonly string[],
-  { sites }: Surrounding,
-  isNew: boolean,
-): readonly string[] | Fault {
-  const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
-  const found = named.map(
-    (name) => sites.find((site) => plain(site) === plain(name)) ?? (isNew ? name : null),
-  );
-  const unknown = named[found.indexOf(null)];
-  return unknown === undefined
-    ? found.filter((site) => site !== null)
-    : {
-        fault: `no node stands at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For one that is to come: --new-site`,
-      };
-}
-
-/** Registered people are named in the log; anybody else only in the texts, which can be erased. */
-export const responsibleAs = (
-  name: string,
-  { people }: Surrounding,
-): { readonly responsible: string | null; readonly people: string } =>
-  people.includes(name)
-    ? { responsible: name, people: '' }
-    : { responsible: name === '' ? null : ELSEWHERE, people: name };
-
 // ---- documents -----------------------------------------------------------------------------------------------------
 
-export interface NamedDocument extends Document {
+/** Its contents are not kept: a list may name gigabytes. */
+export interface DocumentFile {
   readonly name: string;
+  readonly hash: Uint8Array;
+  /** Unit: bytes. */
+  readonly size: number;
+  /** @throws NamedFileError, and CliError if it has changed since */
+  readonly readAgain: () => Document;
 }
 
 /** Makes documents of bytes, for this person. */
@@ -140,30 +98,38 @@ export async function documentMaker(
   return (bytes) => documentOf(secret, bytes);
 }
 
-/** @throws NamedFileError, and CliError for an empty file and one that changes meanwhile */
-export function readDocument(path: string, make: (bytes: Uint8Array) => Document): NamedDocument {
-  const read = () => make(new Uint8Array(readNamedFile(path, fileKinds.document)));
-  const document = read();
-  if (document.bytes.length === 0) throw usageError(`${path} is empty; name another file`);
-  // Somebody may be saving it: half of the old and half of the new would be on record for good.
-  if (Buffer.compare(read().hash, document.hash) !== 0)
+/** @throws NamedFileError, and CliError for an empty file */
+export function readDocument(path: string, make: (bytes: Uint8Array) => Document): DocumentFile {
+  const read = () => make(readNamedFile(path, fileKinds.document));
+  const { hash, bytes } = read();
+  const size = bytes.length;
+  if (size === 0) throw usageError(`${path} is empty; name another file`);
+  const readAgain = (): Document => {
+    const document = read();
+    // Somebody may be saving it: half of the old and half of the new would be on record for good.
+    if (equalBytes(document.hash, hash)) return document;
     throw new CliError(
       exitCodes.failed,
       'FILE_CHANGED',
       `${path} changed while it was read; close the program that writes it, and repeat this`,
     );
-  return { ...document, name: basename(path) };
+  };
+  return { name: basename(path), hash, size, readAgain };
 }
 
 /** @throws CliError usage for a title that is too long */
-export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): NamedDocument {
+export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
   if (texts.title.length > MAX_TITLE)
     throw usageError(`the title has ${texts.title.length} characters, and at most ${MAX_TITLE} are possible`);
-  return { ...make(encodeTexts(texts)), name: '' };
+  return make(encodeTexts(texts));
 }
 
-export async function sendAll(connected: Connected, documents: readonly Document[]): Promise<void> {
+export async function sendAll(
+  connected: Connected,
+  documents: readonly (Document | DocumentFile)[],
+): Promise<void> {
   if (connected.connection.isReadOnly) return;
   const { sendDocument } = await import('../../src/operator/documents.js');
-  for (const document of documents) await sendDocument(connected.connection, document);
+  for (const document of documents)
+    await sendDocument(connected.connection, 'readAgain' in document ? document.readAgain() : document);
 }

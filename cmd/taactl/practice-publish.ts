@@ -16,7 +16,9 @@ import {
 import { MAX_FILES } from '../../src/register/entry.js';
 import { entryKinds } from '../../src/register/kinds.js';
 import { parseInstant } from './durations.js';
-import { parseDay, responsibleAs, sendAll, surroundingOf, textsDocument } from './entry-options.js';
+import { responsibleAs, surroundingOf } from './entry-names.js';
+import { parseDay, sendAll, textsDocument } from './entry-options.js';
+import { withTexts } from './register-entries.js';
 import { usageError } from './outcome.js';
 import { publishedIn, termsOf, type Published, type Written } from './practice-versions.js';
 import type { Connected } from './settings.js';
@@ -64,7 +66,8 @@ export async function publication(
   make: (bytes: Uint8Array) => Document,
 ): Promise<Order> {
   const published = await publishedIn(connected);
-  const { entry = null, newest = null } = published ?? {};
+  const newest = published?.newest ?? null;
+  const entry = published === null ? null : await withTexts(connected, published.entry);
   const version = versionOf(flags, written, newest, await termsOf(connected));
   requireNews(version, flags, published);
   const page = make(bytesOf(pageOf(version)));

@@ -4,7 +4,9 @@ import { drillDaysIn, type DrillDays } from '../../src/register/drills.js';
 import type { Entry } from '../../src/register/entry.js';
 import { readers } from '../../src/register/entry.js';
 import { entryKindNames } from '../../src/register/kinds.js';
+import { decodeTexts } from '../../src/register/texts.js';
 import type { RegisterEntry__Output } from '../../src/wire/gen/taa/v1/RegisterEntry.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import type { Connected } from './settings.js';
 
@@ -74,6 +76,26 @@ export const entriesIn = async (
   connection: Connected['connection'],
   wish: { readonly withoutTexts?: boolean } = {},
 ): Promise<readonly KnownEntry[]> => (await connection.call('ListEntries', wish)).value.entries.map(known);
+
+/**
+ * Before its texts are written anew: those that this node still lacks come from another one, or they would be replaced by nothing.
+ * @throws RpcError while no node has them, unless they were erased
+ */
+export async function withTexts({ connection }: Connected, entry: KnownEntry): Promise<KnownEntry> {
+  if (!entry.textsMissing || entry.texts === null) return entry;
+  const { fetchDocument } = await import('../../src/operator/documents.js');
+  const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
+    if (RpcError.from(error).reason === 'NOT_FOUND') return null;
+    throw error;
+  });
+  if (texts === null) return entry;
+  return {
+    ...entry,
+    ...texts,
+    files: entry.documents.map((_, n) => texts.files[n] ?? ''),
+    textsMissing: false,
+  };
+}
 
 export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);

@@ -1,133 +1,47 @@
 /** `taactl register import LIST`: many entries from one list, in one order: all of them, or a message with the line. */
 
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { fileKinds, readNamedFile, textOf } from '../../src/files/named-file.js';
-import { readTable, TableError, type TableRow } from '../../src/files/written-table.js';
-import { readYaml, YamlError } from '../../src/files/yaml-text.js';
+import { fileKinds, readNamedFile } from '../../src/files/named-file.js';
 import { MAX_OPENED, openEntry } from '../../src/authority/orders/open-entry.js';
 import type { NewEntry } from '../../src/authority/register.js';
+import { hexOf } from '../../src/base/bytes.js';
 import { encode } from '../../src/base/cbor.js';
 import type { Document } from '../../src/operator/documents.js';
-import {
-  columnNamed,
-  columnNames,
-  entryOf,
-  type Cells,
-  type Column,
-  type ListedEntry,
-} from '../../src/register/entry-list.js';
+import type { Entry, EntryFields } from '../../src/register/entry.js';
+import { columnNames, entryOf, type ListedEntry } from '../../src/register/entry-list.js';
 import { MAX_STATEMENT } from '../../src/verify/orders.js';
+import { responsibleAs, sitesAs, subscribersAs, surroundingOf, type Surrounding } from './entry-names.js';
 import {
   documentMaker,
   parseDay,
   readDocument,
-  responsibleAs,
   sendAll,
-  sitesAs,
-  surroundingOf,
   textsDocument,
-  type NamedDocument,
-  type Surrounding,
+  type DocumentFile,
 } from './entry-options.js';
 import { submitOrder } from './orders.js';
+import { entriesIn } from './register-entries.js';
+import { faultAt, rowsIn, type Row } from './register-list-file.js';
 import { numbersIn } from './register-steps.js';
 import { command, flag, needed, withDryRun } from './options.js';
-import { usageError, type CliError } from './outcome.js';
+import { usageError } from './outcome.js';
 
 /** What an order has beside its fields, at most: the id of the cluster, for example. Bytes. */
 const ENVELOPE = 384;
-
-interface Row {
-  readonly line: number;
-  readonly cells: Cells;
-}
 
 interface ReadyEntry {
   readonly line: number;
   readonly listed: ListedEntry;
   readonly days: Partial<Record<'from' | 'until' | 'due', number>>;
-  readonly files: readonly NamedDocument[];
+  readonly files: readonly DocumentFile[];
 }
 
-const faultAt = (file: string, line: number, fault: string, cause?: unknown): CliError =>
-  usageError(`${file}, line ${line}: ${fault}`, { cause });
-
-// ---- the list ------------------------------------------------------------------------------------------------------
-
-/** @throws CliError usage with the line */
-function rowsIn(file: string, bytes: Uint8Array): readonly Row[] {
-  try {
-    return /\.ya?ml$/i.test(file) ? rowsOfYaml(file, textOf(bytes)) : rowsOfTable(file, readTable(bytes));
-  } catch (cause) {
-    if (cause instanceof TableError || cause instanceof YamlError)
-      throw faultAt(file, cause.line, cause.message, cause);
-    throw cause;
-  }
+/** A list that was written on Windows has `\` between folders. */
+function pathFrom(folder: string, path: string): string {
+  const [asWritten, fromWindows] = [resolve(folder, path), resolve(folder, path.replaceAll('\\', '/'))];
+  return existsSync(asWritten) || !existsSync(fromWindows) ? asWritten : fromWindows;
 }
-
-/** A title and remarks may stand above the header: the header is the first row that names a kind and a title. */
-function rowsOfTable(file: string, rows: readonly TableRow[]): readonly Row[] {
-  const at = rows.findIndex(({ cells }) => {
-    const named = cells.map(columnNamed);
-    return named.includes('kind') && named.includes('title');
-  });
-  const header = rows[at];
-  if (header === undefined)
-    throw faultAt(file, rows[0]?.line ?? 1, `no row names the columns; they are ${columnNames.join(', ')}`);
-  const columns = header.cells.map((name, n) => columnOf(file, header.line, name, rows.slice(at + 1), n));
-  return rows.slice(at + 1).map(({ line, cells }) => ({
-    line,
-    cells: Object.fromEntries(
-      columns.flatMap((column, n) => (column === null ? [] : [[column, cells[n] ?? '']])),
-    ),
-  }));
-}
-
-/** Null: an empty column without a name. */
-function columnOf(
-  file: string,
-  line: number,
-  name: string,
-  rows: readonly TableRow[],
-  n: number,
-): Column | null {
-  const column = columnNamed(name);
-  if (column !== null) return column;
-  if (name.trim() === '' && rows.every(({ cells }) => (cells[n] ?? '') === '')) return null;
-  throw faultAt(file, line, `there is no column ${JSON.stringify(name)}; they are ${columnNames.join(', ')}`);
-}
-
-function rowsOfYaml(file: string, text: string): readonly Row[] {
-  const { value, lineOf } = readYaml(text);
-  const isMap = (item: unknown): item is Readonly<Record<string, unknown>> =>
-    typeof item === 'object' && item !== null && !Array.isArray(item);
-  const path = isMap(value) && 'entries' in value ? ['entries'] : [];
-  const items = isMap(value) ? value['entries'] : value;
-  if (!Array.isArray(items)) throw faultAt(file, 1, 'a list of entries is expected: "- kind: …" for each');
-  return items.map((item: unknown, n) => {
-    const line = lineOf([...path, n]);
-    if (!isMap(item)) throw faultAt(file, line, 'an entry is a map: kind: …, title: …');
-    const cells = Object.entries(item).map(([name, given]) => {
-      const column = columnNamed(name);
-      if (column === null)
-        throw faultAt(
-          file,
-          lineOf([...path, n, name]),
-          `there is no key ${name}; they are ${columnNames.join(', ')}`,
-        );
-      return [column, cellOf(given)] as const;
-    });
-    return { line, cells: Object.fromEntries(cells) };
-  });
-}
-
-/** A list in YAML is what stands on lines of its own in a cell. */
-const cellOf = (value: unknown): string => {
-  if (Array.isArray(value)) return value.map(cellOf).join('\n');
-  return typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
-};
-
-// ---- its entries ---------------------------------------------------------------------------------------------------
 
 /** @throws CliError usage with the line */
 function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array) => Document): ReadyEntry {
@@ -137,7 +51,7 @@ function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array
     const days = Object.entries(listed.days).flatMap(([name, text]) =>
       text.trim() === '' ? [] : [[name, parseDay(name, text)]],
     );
-    const files = listed.files.map((path) => readDocument(resolve(dirname(file), path), make));
+    const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
     return { line, listed, days: Object.fromEntries(days) as ReadyEntry['days'], files };
   } catch (cause) {
     throw faultAt(file, line, cause instanceof Error ? cause.message : String(cause), cause);
@@ -150,17 +64,70 @@ function placed(
   surrounding: Surrounding,
   isNewSite: boolean,
   make: (bytes: Uint8Array) => Document,
-): { readonly entry: NewEntry; readonly documents: readonly Document[] } {
+): {
+  readonly line: number;
+  readonly entry: NewEntry;
+  readonly documents: readonly (Document | DocumentFile)[];
+} {
   const { kind, title, note, fields } = listed;
   const sites = sitesAs(fields.sites ?? [], surrounding, isNewSite);
   if ('fault' in sites) throw faultAt(file, line, sites.fault);
+  const subscribers = subscribersAs(fields.subscribers ?? [], surrounding, kind);
+  if ('fault' in subscribers) throw faultAt(file, line, subscribers.fault);
   const { responsible, people } = responsibleAs(listed.responsible, surrounding);
   const texts = textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make);
   const documents = files.map(({ hash }) => hash);
   return {
-    entry: { kind, fields: { ...fields, sites, ...days, responsible, documents, texts: texts.hash } },
+    line,
+    entry: {
+      kind,
+      fields: {
+        ...fields,
+        sites,
+        ...(subscribers.length === 0 ? {} : { subscribers }),
+        ...days,
+        responsible,
+        documents,
+        texts: texts.hash,
+      },
+    },
     documents: [...files, texts],
   };
+}
+
+/** All that a list says of an entry; the hash of its texts stands for title, note and names. */
+const identityOf = (
+  kind: string,
+  { sites, subscribers, from, until, documents, texts }: Partial<EntryFields>,
+): string =>
+  hexOf(
+    encode([
+      kind,
+      sites ?? [],
+      subscribers ?? [],
+      from ?? null,
+      until ?? null,
+      documents ?? [],
+      texts ?? null,
+    ]),
+  );
+
+/** Whoever did not see the answer imports the list again. @throws CliError usage */
+function requireNew(
+  file: string,
+  listed: readonly { readonly line: number; readonly entry: NewEntry }[],
+  known: readonly Entry[],
+): void {
+  const open = known.filter(({ closed }) => closed === null);
+  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
+  const there = listed.flatMap(({ line, entry }) => {
+    const number = numbers.get(identityOf(entry.kind, entry.fields));
+    return number === undefined ? [] : [`line ${line} is entry ${number}`];
+  });
+  if (there.length === listed.length)
+    throw usageError(`${file} is in the register already: ${there.join(', ')}`);
+  if (there.length > 0)
+    throw usageError(`${file} is partly in the register already: ${there.join(', ')}; take these lines out`);
 }
 
 /** One order holds them all, and its length has a limit. @throws CliError usage */
@@ -197,8 +164,10 @@ export const importCommand = command(
       flags,
       session,
       async (connected) => {
-        const surrounding = await surroundingOf(connected);
+        const subscribers = ready.some(({ listed }) => listed.fields.subscribers !== undefined);
+        const surrounding = await surroundingOf(connected, { subscribers });
         const all = ready.map((entry) => placed(flags.list, entry, surrounding, flags.newSite, make));
+        requireNew(flags.list, all, await entriesIn(connected.connection, { withoutTexts: true }));
         requireShort(
           flags.list,
           all.map(({ entry }) => entry),

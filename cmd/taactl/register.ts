@@ -12,22 +12,28 @@ import { kindNamed, NOT_BY_HAND } from '../../src/register/entry-list.js';
 import { lacksOf, lastDay, standingOf } from '../../src/register/standing.js';
 import { taiNs } from '../../src/time/types.js';
 import { utc } from './durations.js';
+import { responsibleAs, sitesAs, subscribersAs, surroundingOf } from './entry-names.js';
 import {
   documentMaker,
   entryOptions,
   plainFields,
   readDocument,
-  responsibleAs,
   sendAll,
-  sitesAs,
-  surroundingOf,
   textsDocument,
+  type EntryFlags,
 } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from './orders.js';
 import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 import { usageError } from './outcome.js';
-import { drillDaysAt, entriesOf, entryNumbered, today, type KnownEntry } from './register-entries.js';
+import {
+  drillDaysAt,
+  entriesOf,
+  entryNumbered,
+  today,
+  withTexts,
+  type KnownEntry,
+} from './register-entries.js';
 import { importCommand } from './register-import.js';
 import { numbersIn } from './register-steps.js';
 import { print, withConnection, type Connected } from './settings.js';
@@ -214,12 +220,24 @@ const show = command(
 
 // ---- steps ---------------------------------------------------------------------------------------------------------
 
-/** @throws CliError usage */
-async function placed(connected: Connected, named: readonly string[] | undefined, isNew: boolean) {
-  const surrounding = await surroundingOf(connected);
-  const sites = sitesAs(named ?? [], surrounding, isNew);
+/** The sites, subscribers and person responsible that flags name. @throws CliError usage */
+async function namesIn(
+  connected: Connected,
+  kind: EntryKind,
+  flags: EntryFlags & { readonly newSite: boolean },
+) {
+  const surrounding = await surroundingOf(connected, { subscribers: flags.subscriber !== undefined });
+  const sites = sitesAs(flags.site ?? [], surrounding, flags.newSite);
   if ('fault' in sites) throw usageError(`--site: ${sites.fault}`);
-  return { surrounding, sites: named === undefined ? {} : { sites } };
+  const subscribers = subscribersAs(flags.subscriber ?? [], surrounding, kind);
+  if ('fault' in subscribers) throw usageError(`--subscriber: ${subscribers.fault}`);
+  const who = flags.responsible === undefined ? null : responsibleAs(flags.responsible, surrounding);
+  const named = {
+    ...(flags.site === undefined ? {} : { sites }),
+    ...(flags.subscriber === undefined ? {} : { subscribers }),
+    ...(who === null ? {} : { responsible: who.responsible }),
+  };
+  return { named, people: who?.people };
 }
 
 const open = command(
@@ -243,8 +261,7 @@ const open = command(
       flags,
       session,
       async (connected) => {
-        const { surrounding, sites } = await placed(connected, flags.site, flags.newSite);
-        const { responsible, people } = responsibleAs(flags.responsible ?? '', surrounding);
+        const { named, people = '' } = await namesIn(connected, kind, flags);
         const names = files.map(({ name }) => name);
         const texts = textsDocument(
           { title: flags.title, people, note: flags.note ?? '', files: names },
@@ -254,7 +271,7 @@ const open = command(
         const documents = files.map(({ hash }) => hash);
         return {
           command: 'openEntry',
-          entries: [{ kind, fields: { ...fields, ...sites, responsible, documents, texts: texts.hash } }],
+          entries: [{ kind, fields: { ...fields, ...named, documents, texts: texts.hash } }],
         };
       },
       null,
@@ -278,18 +295,15 @@ const change = command(
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     await submitOrder(flags, session, async (connected) => {
-      const entry = await entryNumbered(connected, flags.number);
-      const { surrounding, sites } = await placed(connected, flags.site, flags.newSite);
-      const responsible =
-        flags.responsible === undefined ? null : responsibleAs(flags.responsible, surrounding);
+      const entry = await withTexts(connected, await entryNumbered(connected, flags.number));
+      const { named, people } = await namesIn(connected, entry.kind, flags);
       const says = {
         title: flags.title ?? entry.title,
-        people: responsible?.people ?? entry.people,
+        people: people ?? entry.people,
         note: flags.note ?? entry.note,
         files: [...entry.files, ...files.map(({ name }) => name)],
       };
-      const isSaid =
-        files.length > 0 || [flags.title, flags.note, responsible].some((given) => given != null);
+      const isSaid = files.length > 0 || [flags.title, flags.note, people].some((given) => given != null);
       const texts = isSaid ? textsDocument(says, make) : null;
       await sendAll(connected, texts === null ? files : [...files, texts]);
       return {
@@ -298,8 +312,7 @@ const change = command(
         stage: flags.stage ?? entry.stage,
         change: {
           ...plainFields(flags),
-          ...sites,
-          ...(responsible === null ? {} : { responsible: responsible.responsible }),
+          ...named,
           ...(files.length === 0
             ? {}
             : { documents: [...entry.documents, ...files.map(({ hash }) => hash)] }),

@@ -24,7 +24,8 @@ const columns = {
 
 export type Column = keyof typeof columns;
 
-const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+/** Without what people type in one way or another: case, full-width letters, blanks around it. */
+export const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 /** Null: no column is called so. */
 export const columnNamed = (header: string): Column | null =>

@@ -1,7 +1,7 @@
 /** A year's papers of a TAA, as its people keep them: a list is imported, a site loses its disk of documents, a paper is erased. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -44,9 +44,14 @@ test.serial(
     const refused = await admin('register', 'import', file('list.csv'));
     t.regex(refused.err, /line 4: .*chart\.pdf does not exist/);
     t.deepEqual((await admin('register', 'list', '-o', 'json')).json()['entries'], [], 'all or nothing');
-    writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;'));
+    mkdirSync(file('scans'));
+    writeFileSync(file('scans/plan.pdf'), plan);
+    writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;Administrator;scans\\plan.pdf'));
     const imported = await admin('register', 'import', file('list.csv'), '-o', 'json');
     t.is(imported.json()['entries'], '1 to 2', imported.err);
+    const again = await admin('register', 'import', file('list.csv'));
+    t.regex(again.err, /is in the register already: line 3 is entry 1, line 4 is entry 2/);
+    t.like((await admin('register', 'show', '2', '-o', 'json')).json(), { responsible: 'administrator' });
     const shown = await admin('register', 'show', '1', '-o', 'json');
     t.like(shown.json(), {
       title: '検査済証',
@@ -164,7 +169,10 @@ test.serial('an incident has its timeline from the log, and names the certificat
     return { cause, isInDoubt, types: timeline.map(({ record }) => record.type) };
   };
   const reported = ['register', 'open', 'incident', '--title', 'Water', '--since', '2020-01-01'];
-  t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, isInDoubt: true });
+  t.like(await incident(...reported, '--subscriber', 'S-1'), { cause: null, isInDoubt: true });
+  t.regex((await admin(...reported, '--subscriber', 's-2')).err, /"s-2" has neither device nor contact/);
+  const other = cluster.files.enrol('client', 'other').files.certificate;
+  t.is((await admin('client', 'register', '--client-cert', other, '--subscriber', 's-2')).code, 0);
   t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
   const ofUnit = ['key', 'compromise', file('unit.pem'), '--reason', 'stolen', '--out', file('requests')];
   t.like(await incident(...ofUnit), { cause: 'keyCompromised', isInDoubt: true });

@@ -1,4 +1,4 @@
-/** Files that cannot become documents: each is refused with its cause before anything is sent. */
+/** Files that cannot become documents: each is refused with its cause before it is sent. */
 
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ test('a document may be as large as a node takes it, and neither a byte larger n
   writeFileSync(path, '');
   t.throws(() => readDocument(path, make), { message: /scan\.pdf is empty/ });
   truncateSync(path, MAX_DOCUMENT);
-  t.is(readDocument(path, make).bytes.length, MAX_DOCUMENT);
+  t.is(readDocument(path, make).size, MAX_DOCUMENT);
   truncateSync(path, MAX_DOCUMENT + 1);
   t.throws(() => readDocument(path, make), { code: 'FILE_TOO_LARGE', message: /scan\.pdf.* 20 MB/ });
 });
@@ -27,7 +27,7 @@ test('a file that is written while it is read becomes no document', (t) => {
     appendFileSync(path, 'one more page');
     return make(bytes);
   };
-  t.throws(() => readDocument(path, whileScanning), {
+  t.throws(() => readDocument(path, whileScanning).readAgain(), {
     code: 'FILE_CHANGED',
     message: /scan\.pdf changed while it was read; close the program/,
   });
