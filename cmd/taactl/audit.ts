@@ -238,7 +238,8 @@ const recordColumns: readonly Column<SeenRecord>[] = [
 const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
 
 const datedColumns: readonly Column<SeenRecord>[] = [
-  ...recordColumns.slice(0, 2),
+  // Two times would crowd out what happened.
+  ...recordColumns.slice(0, 2).map((column, n) => ({ ...column, detail: n === 1 })),
   {
     title: 'cluster time (JST)',
     value: ({ view }) => timeOf(view, 'time', (tai) => formatJst(tai, builtinLeapTable)),

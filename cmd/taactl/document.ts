@@ -88,12 +88,13 @@ const get = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { fetchDocument } = await import('../../src/operator/documents.js');
-      const { writeTogether } = await import('../../src/operator/new-files.js');
+      const { refuseExisting, writeTogether } = await import('../../src/operator/new-files.js');
       const found = await documentMeant(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
       // Somebody else chose the name.
       const safe = found.name.replace(/[\\/\p{Cc}]/gu, '_').replace(/^\.+/, '');
       const file = flags.out ?? (safe === '' ? `${hexOf(found.hash).slice(0, 16)}.bin` : safe);
+      refuseExisting([file]);
       writeTogether([{ file, contents }]);
       print(session, flags, { file, bytes: contents.length }, () => `${file}  ${contents.length} bytes\n`);
     }),

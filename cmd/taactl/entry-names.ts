@@ -1,6 +1,6 @@
 /** Sites, people and subscribers as somebody typed them, turned into the names that the cluster knows: nobody looks for a misspelt one. */
 
-import { ELSEWHERE, EVERYBODY } from '../../src/register/entry.js';
+import { ELSEWHERE, EVERYBODY, MAX_SITES, MAX_SUBSCRIBERS, NAME } from '../../src/register/entry.js';
 import { plain, type Fault } from '../../src/register/entry-list.js';
 import type { EntryKind } from '../../src/register/kinds.js';
 import type { Connected } from './settings.js';
@@ -39,6 +39,14 @@ function meant(typed: string, known: readonly string[]): string | undefined {
   return alike.length === 1 ? alike[0] : undefined;
 }
 
+function faultOfList(named: readonly string[], most: number): Fault | null {
+  if (named.length > most) return { fault: `${named.length} are named, and at most ${most} are possible` };
+  const odd = named.find(({ length }) => length < NAME.min || length > NAME.max);
+  return odd === undefined
+    ? null
+    : { fault: `${JSON.stringify(odd)} is no name of ${NAME.min} to ${NAME.max} characters` };
+}
+
 /** @param isNew take also those at which no node stands yet */
 export function sitesAs(
   named: readonly string[],
@@ -46,7 +54,8 @@ export function sitesAs(
   isNew: boolean,
 ): readonly string[] | Fault {
   const unknown = isNew ? undefined : named.find((name) => meant(name, sites) === undefined);
-  if (unknown === undefined) return named.map((name) => meant(name, sites) ?? name);
+  if (unknown === undefined)
+    return faultOfList(named, MAX_SITES) ?? named.map((name) => meant(name, sites) ?? name);
   return {
     fault: `no node stands at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For one that is to come: --new-site`,
   };
@@ -60,7 +69,8 @@ export function subscribersAs(
 ): readonly string[] | Fault {
   const known = [EVERYBODY, ...subscribers];
   const unknown = kind === 'incident' ? named.find((name) => meant(name, known) === undefined) : undefined;
-  if (unknown === undefined) return named.map((name) => meant(name, known) ?? name);
+  if (unknown === undefined)
+    return faultOfList(named, MAX_SUBSCRIBERS) ?? named.map((name) => meant(name, known) ?? name);
   return {
     fault: `the subscriber ${JSON.stringify(unknown)} has neither device nor contact, so nobody would be told; taactl client list -o wide shows their ids`,
   };

@@ -3,11 +3,11 @@
 import { basename } from 'node:path';
 import { equalBytes } from '../../src/base/bytes.js';
 import { fileKinds, readNamedFile } from '../../src/files/named-file.js';
-import { readDay } from '../../src/files/written-day.js';
+import { dayText, readDay } from '../../src/files/written-day.js';
 import { WrittenValueError } from '../../src/files/written-value.js';
 import type { Document } from '../../src/operator/documents.js';
-import { readers, type EntryFields } from '../../src/register/entry.js';
-import { encodeTexts, MAX_TITLE, type EntryTexts } from '../../src/register/texts.js';
+import { LAST_DAY, MAX_FILES, readers, type EntryFields } from '../../src/register/entry.js';
+import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../src/register/texts.js';
 import { parseInstant } from './durations.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { optional } from './options.js';
@@ -49,11 +49,20 @@ export interface EntryFlags {
 /** @param name the flag or column, for the message @throws CliError usage */
 export function parseDay(name: string, text: string): number {
   try {
-    return readDay(text);
+    const day = readDay(text);
+    if (day >= 1 && day <= LAST_DAY) return day;
+    const remedy = day < 1 ? 'put it into the note' : 'leave it out for what does not end';
+    throw new WrittenValueError(text, `is not between ${dayText(1)} and ${dayText(LAST_DAY)}`, remedy);
   } catch (cause) {
     if (!(cause instanceof WrittenValueError)) throw cause;
     throw usageError(`${name}: ${cause.message}`, { cause });
   }
+}
+
+/** @throws CliError usage */
+export function entryNumber(name: string, number: number): number {
+  if (Number.isSafeInteger(number) && number >= 1) return number;
+  throw usageError(`${name} is the number of an entry: taactl register list shows them`);
 }
 
 /** The fields that flags alone decide. @throws CliError usage */
@@ -65,7 +74,7 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
   const instant = (name: 'since' | 'expected') =>
     given(name, flags[name], (text) => parseInstant(`--${name}`, text));
   return {
-    ...given('of', flags.of, (of) => of),
+    ...given('of', flags.of, (of) => entryNumber('--of', of)),
     ...day('from'),
     ...day('until'),
     ...day('due'),
@@ -117,11 +126,31 @@ export function readDocument(path: string, make: (bytes: Uint8Array) => Document
   return { name: basename(path), hash, size, readAgain };
 }
 
-/** @throws CliError usage for a title that is too long */
+/**
+ * Apply cannot look into texts, and nodes take those that are too long for missing: title and all.
+ * @throws CliError usage
+ */
 export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
-  if (texts.title.length > MAX_TITLE)
-    throw usageError(`the title has ${texts.title.length} characters, and at most ${MAX_TITLE} are possible`);
-  return make(encodeTexts(texts));
+  const { title, people, note, files } = texts;
+  const lengths = [
+    ['the title has', title.length, 'characters', MAX_TITLE],
+    ['the note has', note.length, 'characters', MAX_NOTE],
+    ['the name of the person responsible has', people.length, 'characters', MAX_NOTE],
+    ['the entry would have', files.length, 'documents', MAX_FILES],
+  ] as const;
+  for (const [what, length, unit, most] of lengths)
+    if (length > most) throw usageError(`${what} ${length} ${unit}, and at most ${most} are possible`);
+  // A Mac writes ガ as two characters, and then nobody finds it.
+  const composed = (text: string): string =>
+    text.normalize().length < text.length ? text.normalize() : text;
+  return make(
+    encodeTexts({
+      title: composed(title),
+      people: composed(people),
+      note: composed(note),
+      files: files.map(composed),
+    }),
+  );
 }
 
 export async function sendAll(

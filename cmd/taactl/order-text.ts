@@ -7,6 +7,7 @@ import { hexOf } from '../../src/base/bytes.js';
 import { isMap } from '../../src/base/cbor-reader.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { parseCertificate } from '../../src/base/x509.js';
+import { dayText } from '../../src/files/written-day.js';
 import { taiNs } from '../../src/time/types.js';
 import { formatSpan, utc } from './durations.js';
 
@@ -24,7 +25,10 @@ const lengths = [
   'suspensionNotice',
   'terminationNotice',
 ];
-const instants = ['expires', 'from', 'until'];
+const instants = ['expires', 'from', 'until', 'since', 'expected'];
+/** Where they are said of an entry of the register. */
+const days = ['from', 'until', 'due'];
+const entryFields = ['entries', 'change'];
 
 /** By path, the envelope included: nothing that is signed stays unseen. */
 export function statementFields(statement: Uint8Array): Fields {
@@ -44,8 +48,7 @@ function fieldsIn(
 ): readonly (readonly [path: readonly string[], value: string])[] {
   if (value === null) return [[path, '-']];
   if (value instanceof Uint8Array) return [[path, bytesText(value)]];
-  if (typeof value === 'number' || typeof value === 'bigint')
-    return [[path, numberText(value, path.at(-1) ?? '')]];
+  if (typeof value === 'number' || typeof value === 'bigint') return [[path, numberText(value, path)]];
   if (typeof value !== 'object') return [[path, String(value)]];
   const inner = isMap(value)
     ? [...value].flatMap(([key, item]) => fieldsIn(item, [...path, key]))
@@ -53,7 +56,9 @@ function fieldsIn(
   return inner.length === 0 ? [[path, 'none']] : inner;
 }
 
-function numberText(value: number | bigint, name: string): string {
+function numberText(value: number | bigint, path: readonly string[]): string {
+  const name = path.at(-1) ?? '';
+  if (days.includes(name) && entryFields.includes(path[1] ?? '')) return dayText(Number(value));
   if (lengths.includes(name)) return formatSpan(BigInt(value));
   if (instants.includes(name)) return utc(taiNs(BigInt(value)));
   return name === 'midnight' ? posixLabel(Number(value)) : String(value);

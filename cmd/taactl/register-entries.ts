@@ -7,7 +7,8 @@ import { entryKindNames } from '../../src/register/kinds.js';
 import { decodeTexts } from '../../src/register/texts.js';
 import type { RegisterEntry__Output } from '../../src/wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
-import { CliError, exitCodes, usageError } from './outcome.js';
+import { entryNumber } from './entry-options.js';
+import { CliError, exitCodes } from './outcome.js';
 import type { Connected } from './settings.js';
 
 export interface KnownEntry extends Entry {
@@ -72,10 +73,18 @@ export async function entriesOf({ connection }: Connected): Promise<readonly Kno
 }
 
 /** Of the node that is asked first. */
-export const entriesIn = async (
+export async function entriesIn(
   connection: Connected['connection'],
   wish: { readonly withoutTexts?: boolean } = {},
-): Promise<readonly KnownEntry[]> => (await connection.call('ListEntries', wish)).value.entries.map(known);
+): Promise<readonly KnownEntry[]> {
+  const entries: KnownEntry[] = [];
+  for (let start = 1; start > 0;) {
+    const { value } = await connection.call('ListEntries', { ...wish, start });
+    entries.push(...value.entries.map(known));
+    start = Number(value.next) > start ? Number(value.next) : 0;
+  }
+  return entries;
+}
 
 /**
  * Before its texts are written anew: those that this node still lacks come from another one, or they would be replaced by nothing.
@@ -101,11 +110,11 @@ export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
 
 /** @throws CliError */
-export async function entryNumbered(connected: Connected, number: number): Promise<KnownEntry> {
-  if (!Number.isSafeInteger(number) || number < 1)
-    throw usageError('NUMBER is that of an entry: taactl register list shows them');
-  const found = (await entriesOf(connected)).find((entry) => entry.number === number);
-  if (found !== undefined) return found;
+export async function entryNumbered({ connection }: Connected, number: number): Promise<KnownEntry> {
+  const question = { start: entryNumber('NUMBER', number), count: 1 };
+  await connection.askNewest();
+  const [found] = (await connection.call('ListEntries', question)).value.entries.map(known);
+  if (found?.number === number) return found;
   throw new CliError(
     exitCodes.failed,
     'NOT_FOUND',

@@ -37,22 +37,32 @@ interface ReadyEntry {
   readonly files: readonly DocumentFile[];
 }
 
-/** A list that was written on Windows has `\` between folders. */
-function pathFrom(folder: string, path: string): string {
-  const [asWritten, fromWindows] = [resolve(folder, path), resolve(folder, path.replaceAll('\\', '/'))];
-  return existsSync(asWritten) || !existsSync(fromWindows) ? asWritten : fromWindows;
+/** A list from Windows has `\` between folders, and files from a Mac have ガ as two characters. */
+function pathFrom(folder: string, written: string): string {
+  const spellings = [written, written.replaceAll('\\', '/')].flatMap((path) => [
+    path,
+    path.normalize('NFC'),
+    path.normalize('NFD'),
+  ]);
+  return spellings.map((path) => resolve(folder, path)).find(existsSync) ?? resolve(folder, written);
 }
 
 /** @throws CliError usage with the line */
 function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array) => Document): ReadyEntry {
   const listed = entryOf(cells);
   if ('fault' in listed) throw faultAt(file, line, listed.fault);
-  try {
+  return atLine(file, line, () => {
     const days = Object.entries(listed.days).flatMap(([name, text]) =>
       text.trim() === '' ? [] : [[name, parseDay(name, text)]],
     );
     const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
     return { line, listed, days: Object.fromEntries(days) as ReadyEntry['days'], files };
+  });
+}
+
+function atLine<T>(file: string, line: number, read: () => T): T {
+  try {
+    return read();
   } catch (cause) {
     throw faultAt(file, line, cause instanceof Error ? cause.message : String(cause), cause);
   }
@@ -75,7 +85,9 @@ function placed(
   const subscribers = subscribersAs(fields.subscribers ?? [], surrounding, kind);
   if ('fault' in subscribers) throw faultAt(file, line, subscribers.fault);
   const { responsible, people } = responsibleAs(listed.responsible, surrounding);
-  const texts = textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make);
+  const texts = atLine(file, line, () =>
+    textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make),
+  );
   const documents = files.map(({ hash }) => hash);
   return {
     line,

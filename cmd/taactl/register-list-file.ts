@@ -47,9 +47,7 @@ function rowsOfTable(file: string, rows: readonly TableRow[]): readonly Row[] {
     );
   return rows.slice(at + 1).map(({ line, cells }) => ({
     line,
-    cells: Object.fromEntries(
-      columns.flatMap((column, n) => (column === null ? [] : [[column, cells[n] ?? '']])),
-    ),
+    cells: cellsOf(columns.flatMap((column, n) => (column === null ? [] : [[column, cells[n] ?? '']]))),
   }));
 }
 
@@ -88,7 +86,7 @@ function rowsOfYaml(file: string, text: string): readonly Row[] {
         );
       return [column, cellOf(given)] as const;
     });
-    return { line, cells: Object.fromEntries(cells) };
+    return { line, cells: cellsOf(cells) };
   });
 }
 
@@ -98,12 +96,21 @@ const cellOf = (value: unknown): string => {
   return typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
 };
 
-/** Each column once. @param names as they were written @throws CliError usage */
+/** Several columns of these add up. */
+const repeatable: readonly Column[] = ['note', 'files', 'ignored'];
+
+function cellsOf(named: readonly (readonly [Column, string])[]): Cells {
+  const cells: Cells = {};
+  for (const [column, text] of named) cells[column] = [cells[column], text].filter(Boolean).join('\n');
+  return cells;
+}
+
+/** Each other column once. @param names as they were written @throws CliError usage */
 function requireOnce(file: string, line: number, names: readonly string[]): void {
   const first = new Map<Column, string>();
   for (const name of names) {
     const column = columnNamed(name);
-    if (column === null || column === 'ignored') continue;
+    if (column === null || repeatable.includes(column)) continue;
     const other = first.get(column);
     if (other !== undefined)
       throw faultAt(

@@ -252,6 +252,7 @@ const open = command(
   async (flags, session) => {
     const kind = kindOf(flags.kind);
     if (kind === 'taa-policy') throw usageError(NOT_BY_HAND);
+    if (flags.title.trim() === '') throw usageError('--title is empty; say what the entry is called');
     const fields = plainFields(flags);
     if (entryKinds[kind].each === 'site' && flags.site === undefined)
       throw usageError(`a ${kind} belongs to a site; give --site`);
@@ -292,6 +293,10 @@ const change = command(
       .options(entryOptions)
       .option('new-site', newSite),
   async (flags, session) => {
+    if (
+      ['stage', 'title', ...Object.keys(entryOptions)].every((name) => Reflect.get(flags, name) === undefined)
+    )
+      throw usageError('say what is to change, e.g. --stage, --until or --file');
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     await submitOrder(flags, session, async (connected) => {

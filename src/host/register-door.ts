@@ -32,12 +32,13 @@ export class ServedRegister implements RegisterDoor {
     this.#core = core;
   }
 
-  async entries({
-    withoutTexts,
-  }: Parameters<RegisterDoor['entries']>[0]): ReturnType<RegisterDoor['entries']> {
+  async entries({ withoutTexts = false, start = 0, count = Infinity } = {}): ReturnType<
+    RegisterDoor['entries']
+  > {
     const { entries, erased } = this.#state;
+    const wanted = [...entries.values()].filter(({ number }) => number >= start).slice(0, count);
     return Promise.all(
-      [...entries.values()].map(async (entry) => {
+      wanted.map(async (entry) => {
         const texts = entry.texts === null || withoutTexts ? NO_TEXTS : await this.#textsOf(entry.texts);
         return messageOf(entry, texts, erased);
       }),

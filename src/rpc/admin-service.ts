@@ -21,6 +21,7 @@ import type { GetPolicyResponse } from '../wire/gen/taa/v1/GetPolicyResponse.js'
 import type { WaitingOrder } from '../wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeDoors, SubscriberView } from './doors.js';
 import { RpcError } from '../wire/rpc-error.js';
+import { entryPage } from './entry-page.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
 import { trendAsked } from './trend.js';
@@ -113,7 +114,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       return { leader: (await admin.transferLeadership(node === '' ? null : node)) ?? '' };
     },
 
-    ListEntries: async (request) => ({ entries: [...(await register.entries(request))] }),
+    ListEntries: (request) => entryPage(register, request),
 
     ListDocuments: async () => ({ documents: [...(await register.documents())] }),
 

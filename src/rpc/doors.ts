@@ -153,7 +153,12 @@ export interface AdminDoor {
 
 /** The register and its documents. */
 export interface RegisterDoor {
-  entries(wish: { readonly withoutTexts: boolean }): Promise<readonly Complete<RegisterEntry__Output>[]>;
+  /** By default all, with their texts. @param wish `start` is a number of an entry */
+  entries(wish?: {
+    readonly withoutTexts: boolean;
+    readonly start: number;
+    readonly count: number;
+  }): Promise<readonly Complete<RegisterEntry__Output>[]>;
   documents(): Promise<readonly Complete<StoredDocument__Output>[]>;
   /** Rejects NOT_FOUND, and ROLE_NOT_ALLOWED if its entry is not for this caller. */
   read(hash: Uint8Array, at: number, caller: Caller): Promise<DocumentPiece>;

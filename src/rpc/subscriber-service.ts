@@ -133,7 +133,7 @@ async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Ask
 async function documentsFor({ register }: NodeDoors, asker: Asker): Promise<ReadonlyMap<string, string>> {
   const isAboutThem = (subscribers: readonly string[]): boolean =>
     subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(asker.subscriber);
-  const entries = (await register.entries({ withoutTexts: false })).filter(
+  const entries = (await register.entries()).filter(
     ({ readers, subscribers, closedTaiNs }) =>
       closedTaiNs === '0' &&
       (readers === 'everybody' || (readers === 'subscribers' && isAboutThem(subscribers))),

@@ -2,17 +2,21 @@
 
 import test from 'ava';
 import { responsibleAs, sitesAs, subscribersAs } from '../../cmd/taactl/entry-names.js';
+import { parseDay, textsDocument } from '../../cmd/taactl/entry-options.js';
 import { rowsIn } from '../../cmd/taactl/register-list-file.js';
+import { documentOf } from '../../src/operator/documents.js';
+import { decodeTexts, MAX_NOTE } from '../../src/register/texts.js';
 import { text } from '../verify/random.js';
 
 test('of two columns with one meaning, the last one won', (t) => {
-  t.throws(() => rowsIn('a.csv', text('種類,件名,文書,ファイル\ntraining,研修,a.pdf,\n')), {
-    message: 'a.csv, line 1: "文書" and "ファイル" both mean files; keep one of them',
+  t.throws(() => rowsIn('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
+    message: 'a.csv, line 1: "発行日" and "開始日" both mean from; keep one of them',
   });
   t.throws(() => rowsIn('a.yaml', text('- kind: training\n  title: A\n- title: B\n  Name: C\n')), {
     message: 'a.yaml, line 3: "title" and "Name" both mean title; keep one of them',
   });
-  t.like(rowsIn('a.csv', text('No,#,kind,title\n1,1,training,A\n')), [{ line: 2, cells: { title: 'A' } }]);
+  const wide = 'No,#,kind,title,file,file,file,note,remarks\n1,1,training,A,a.pdf,,b.pdf,one,two\n';
+  t.like(rowsIn('a.csv', text(wide)), [{ line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } }]);
 });
 
 test('a comma in a title cut it short', (t) => {
@@ -22,6 +26,25 @@ test('a comma in a title cut it short', (t) => {
   t.like(rowsIn('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
     { cells: { title: 'Course, spring' } },
   ]);
+});
+
+test('a long note was taken, and then the entry had neither note nor title', (t) => {
+  const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
+  const longest = '長'.repeat(MAX_NOTE);
+  const files = Array.from({ length: 64 }, () => '名'.repeat(255));
+  const texts = { title: 'ガ', people: longest, note: longest, files };
+  t.deepEqual(decodeTexts(textsDocument({ ...texts, title: 'ガ'.normalize('NFD') }, make).bytes), texts);
+  t.throws(() => textsDocument({ ...texts, note: `${longest}.` }, make), { message: /note has 20001 char/ });
+  t.throws(() => textsDocument({ ...texts, files: [...files, 'a'] }, make), { message: /65 documents/ });
+});
+
+test('a day that an entry cannot hold is refused with what to do', (t) => {
+  t.throws(() => parseDay('until', '9999/12/31'), {
+    message: /^until: .*leave it out for what does not end/,
+  });
+  t.throws(() => parseDay('from', '昭和39年10月1日'), {
+    message: /between 1970-01-02 and 2243-.*into the note/,
+  });
 });
 
 const known = { people: ['suzuki', 'Ito', 'ITO'], sites: ['tokyo'], subscribers: ['s-1'] };
@@ -37,5 +60,6 @@ test('sites and subscribers get their own spelling; only a paper may name a subs
   t.true('fault' in sitesAs(['kobe'], known, false));
   t.deepEqual(subscribersAs(['S-1', 'All'], known, 'incident'), ['s-1', 'all']);
   t.true('fault' in subscribersAs(['s-2'], known, 'incident'));
+  t.true('fault' in subscribersAs([''], known, 'training'));
   t.deepEqual(subscribersAs(['s-2'], known, 'training'), ['s-2']);
 });

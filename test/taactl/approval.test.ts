@@ -93,6 +93,24 @@ test('nobody saw whose key an order appoints, nor its other fields', (t) => {
   );
 });
 
+test('the days of an entry were shown to its approver as moments of 1969', (t) => {
+  const since = taiNs(1_798_761_637_000_000_000n);
+  const fields = { from: 20_544, until: 20_908, due: 20_823, since, expected: since };
+  const orders: readonly Order[] = [
+    { command: 'openEntry', entries: [{ kind: 'incident', fields }] },
+    { command: 'changeEntry', entry: 1, kind: 'incident', after: 1, stage: null, change: fields },
+  ];
+  for (const order of orders) {
+    const shown = statementFields(statementFor(order)).map(([name, value]) => [
+      name.split('.').at(-1),
+      value,
+    ]);
+    const moment = '2027-01-01T00:00:00.000000000Z';
+    const dates = { from: '2026-04-01', until: '2027-03-31', due: '2027-01-05' };
+    t.like(Object.fromEntries(shown), { ...dates, since: moment, expected: moment });
+  }
+});
+
 test('two administrators who must both sign are one lost key away from the end of all orders', (t) => {
   const admin = (name: string): Person => ({
     name,
