@@ -120,6 +120,9 @@ export const auditKeys = [
   ...['taiMinusUtc', 'judgement', 'policy', 'policyVersion'],
 ] as const;
 
+/** The records of which `factIn` makes something. */
+export const auditTypes: readonly string[] = ['measurement', 'certificate', 'voided'];
+
 /** What a record says about an audit; null if it is about something else. @throws CborError if it cannot be read */
 export function factIn(leaf: number, record: CborMap): AuditFact | null {
   switch (record.get('type')) {

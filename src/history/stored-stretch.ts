@@ -1,6 +1,6 @@
 /** A stretch of the log whose parts lie somewhere else: only those that a question needs are read. */
 
-import type { AuditFact } from './audit-row.js';
+import { auditTypes, type AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
 import { decodeClockSums, type ClockSum, type Grain } from './clock-sums.js';
 import { mayBeAbout } from './mentions.js';
@@ -50,8 +50,14 @@ export class StoredStretch implements Stretch {
   }
 
   leavesAbout(filter: RecordFilter): readonly number[] {
-    if (!mayBeAbout(this.#mentions, filter)) return [];
+    if (!mayBeAbout(this.#mentions, filter) || this.#lacksAudits(filter)) return [];
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
+  }
+
+  /** The contents are a small part: a device that was never audited must not cost the subjects of the whole log. */
+  #lacksAudits({ type = '', device }: RecordFilter): boolean {
+    if (device === undefined || !auditTypes.includes(type)) return false;
+    return !decodeContents(this.#read(CONTENTS)).devices.includes(device);
   }
 
   clocks(grain: Grain = 'day'): readonly ClockSum[] {

@@ -122,6 +122,22 @@ test('a stored stretch is read for what it mentions, and for nothing else', (t) 
   t.false(isRead({ person: 'admin' }));
 });
 
+test('the audits of a device that has none there are not looked for among the subjects', (t) => {
+  const growing = new GrowingStretch(0);
+  for (const leaf of story.leaves) growing.add(leaf);
+  const parts = growing.encode();
+  const asked = new Set<number>();
+  const read = (part: number): Uint8Array => (asked.add(part), parts[part] ?? new Uint8Array(0));
+  const stored = new StoredStretch(outlineOf(read), read);
+  t.deepEqual(stored.leavesAbout({ type: 'certificate', device: 'd-another' }), []);
+  t.deepEqual([...asked], [0]);
+  for (const type of ['measurement', 'certificate', 'voided', 'stopOrder']) {
+    const filter = { type, device: story.device };
+    t.notDeepEqual(growing.leavesAbout(filter), []);
+    t.deepEqual(stored.leavesAbout(filter), growing.leavesAbout(filter));
+  }
+});
+
 test('an audit that waits for its certificate has not failed', (t) => {
   const open = story.leaves.slice(0, rows[0]?.end?.leaf);
   const ask = (failed: boolean) =>

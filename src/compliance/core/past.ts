@@ -34,6 +34,10 @@ export interface PastRecord {
 export const secondsOf = (tai: bigint): PosixSeconds =>
   Number(posixNsFromTai(taiNs(tai), builtinLeapTable) / NS_PER_S);
 
+const FEW_RECORDS = 4;
+/** Records for each device that make a round, with some to spare. */
+const ROUND = 1.25;
+
 const keyOf = ({ filter: { type, node, device, person }, limit, start }: Question): string =>
   JSON.stringify([type, node, device, person, limit, start]);
 
@@ -51,6 +55,27 @@ export class Past {
 
   newest(filter: Question['filter']): PastRecord | undefined {
     return this.records(filter, 1)[0];
+  }
+
+  /** The newest of the last `most` that is meant. It is nearly always among the last few, and each may lie far from the next. */
+  newestWhere(
+    filter: Question['filter'],
+    most: number,
+    isMeant: (record: PastRecord) => boolean,
+  ): PastRecord | undefined {
+    const few = this.records(filter, FEW_RECORDS);
+    return (
+      few.find(isMeant) ?? (few.length < FEW_RECORDS ? undefined : this.records(filter, most).find(isMeant))
+    );
+  }
+
+  /** As `newest`, for so many devices. They take turns, so that one question for the last round answers for nearly all. */
+  newestOfEach(type: RecordType, devices: number): (device: string) => PastRecord | undefined {
+    const limit = Math.ceil(devices * ROUND);
+    const round = this.records({ type }, limit);
+    const newest = new Map(round.toReversed().map((record) => [record.fields.text('device'), record]));
+    return (device) =>
+      newest.get(device) ?? (round.length < limit ? undefined : this.newest({ type, device }));
   }
 
   get unanswered(): readonly Question[] {

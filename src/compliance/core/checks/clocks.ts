@@ -29,9 +29,11 @@ const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm
 
 export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
   const remedy = ['taactl clock status', 'taactl clock sources'];
-  const record = past
-    .records({ type: 'clockComparison', node: id }, COMPARISONS)
-    .find(({ fields }) => fields.text('role') === 'reference');
+  const record = past.newestWhere(
+    { type: 'clockComparison', node: id },
+    COMPARISONS,
+    ({ fields }) => fields.text('role') === 'reference',
+  );
   if (record === undefined || now - record.time > HOUR)
     return [
       red('not compared with its reference in the last hour', '直近 1 時間に基準時刻源との比較がありません', {
@@ -199,10 +201,11 @@ const isWithin = (lease: bigint, record: PastRecord | undefined, now: number): b
   record !== undefined && now - record.time <= Number(lease / NS_PER_S) + 1;
 
 /** One finding for each device. One that is stopped issues nothing, whatever its clock says. */
-export const devicesWithinLimit = withDevices(({ facts, past, now }) =>
-  facts.devices.map(({ id, stopped, limit, lease }) => {
-    const record = past.newest({ type: 'certificate', device: id });
-    const measured = past.newest({ type: 'measurement', device: id });
+export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
+  const certificateOf = past.newestOfEach('certificate', facts.devices.length);
+  const measurementOf = past.newestOfEach('measurement', facts.devices.length);
+  return facts.devices.map(({ id, stopped, limit, lease }) => {
+    const [record, measured] = [certificateOf(id), measurementOf(id)];
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
     if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止指示中です`, more);
     const hasFailed = measured !== undefined && verdictOf(measured) === 'fail';
@@ -218,19 +221,20 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) =>
           `${id} は ±${millisecondsOf(limit)} 以内と証明されています`,
           more,
         );
-  }),
-);
+  });
+});
 
 /** Whatever the verdict: a clock that fails was found out. */
-export const everyDeviceMeasured = withDevices(({ facts, past, now }) =>
-  facts.devices.map(({ id, stopped, lease }) => {
-    const record = past.newest({ type: 'measurement', device: id });
+export const everyDeviceMeasured = withDevices(({ facts, past, now }) => {
+  const measurementOf = past.newestOfEach('measurement', facts.devices.length);
+  return facts.devices.map(({ id, stopped, lease }) => {
+    const record = measurementOf(id);
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
     return isWithin(lease, record, now)
       ? green(`${id} is being measured`, `${id} は計測されています`, more)
       : finding(stopped ? 'amber' : 'red', `${id} is not being measured`, `${id} は計測されていません`, more);
-  }),
-);
+  });
+});
 
 export const limitsWithinSecond = withDevices((scene) => {
   const isWide = ({ limit }: DeviceFacts): boolean => limit > NS_PER_S;
