@@ -2,7 +2,7 @@
 
 import { drillDaysIn, type DrillDays } from '../../src/register/drills.js';
 import type { Entry } from '../../src/register/entry.js';
-import { readers } from '../../src/register/entry.js';
+import { outcomes, readers } from '../../src/register/entry.js';
 import { entryKindNames } from '../../src/register/kinds.js';
 import { decodeTexts } from '../../src/register/texts.js';
 import type { RegisterEntry__Output } from '../../src/wire/gen/taa/v1/RegisterEntry.js';
@@ -58,6 +58,7 @@ function known(entry: RegisterEntry__Output): KnownEntry {
     opened: Number(entry.openedLeaf),
     changed: Number(entry.changedLeaf),
     closed: instantOrNull(entry.closedTaiNs),
+    outcome: outcomes.find((name) => name === entry.outcome) ?? null,
     title: entry.title,
     people: entry.people,
     note: entry.note,

@@ -113,6 +113,7 @@ const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
     since: instant(entry.since),
     expected: instant(entry.expected),
     closed: instant(entry.closed),
+    outcome: entry.outcome,
     readers: entry.readers,
     note: entry.note,
     documents: entry.documents.map((hash, n) => ({

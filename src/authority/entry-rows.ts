@@ -8,8 +8,10 @@ import {
   MAX_SITES,
   MAX_SUBSCRIBERS,
   NAME,
+  outcomes,
   readers,
   type Entry,
+  type Outcome,
 } from '../register/entry.js';
 import { entryKindNames } from '../register/kinds.js';
 import { malformedState } from './errors.js';
@@ -18,7 +20,7 @@ import { malformedState } from './errors.js';
 export const MAX_ENTRIES = 4_096;
 
 const PATH = 'state.register.entries';
-const COLUMNS = 18;
+const COLUMNS = 19;
 
 export const packEntries = (entries: readonly Entry[]): Uint8Array => encode(entries.map(rowOf));
 
@@ -29,6 +31,7 @@ const rowOf = (entry: Entry): readonly CborInput[] => [
   entry.opened,
   entry.changed,
   entry.closed,
+  entry.outcome,
   entry.of,
   entry.sites,
   entry.subscribers,
@@ -71,6 +74,7 @@ function entryOf(row: CborValue): Entry {
     opened: count(next()),
     changed: count(next()),
     closed: orNull(next(), instant),
+    outcome: orNull(next(), outcome),
     of: orNull(next(), count),
     sites: listOf(next(), name, MAX_SITES),
     subscribers: listOf(next(), name, MAX_SUBSCRIBERS),
@@ -91,6 +95,7 @@ type Read<T> = (value: CborValue) => T;
 const count: Read<number> = (value) => asUint(value, Number.MAX_SAFE_INTEGER, PATH);
 const day: Read<number> = (value) => asUint(value, LAST_DAY, PATH);
 const instant: Read<bigint> = (value) => asInt64(value, undefined, PATH);
+const outcome: Read<Outcome> = (value) => asOneOf(value, outcomes, PATH);
 const name: Read<string> = (value) => asText(value, NAME, PATH);
 const hash: Read<Uint8Array> = (value) => asBytes(value, { length: 32 }, PATH);
 

@@ -127,6 +127,7 @@ export function addEntry(turn: Turn, { kind, fields }: NewEntry, leaf: LeafIndex
     opened: leaf,
     changed: leaf,
     closed: null,
+    outcome: null,
   };
   register.entries.set(register.last, entry);
   for (const hash of documentsOf(fields)) nameDocument(turn, { hash, leaf });

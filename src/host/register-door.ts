@@ -191,6 +191,7 @@ function messageOf(
     openedLeaf: String(entry.opened),
     changedLeaf: String(entry.changed),
     closedTaiNs: String(entry.closed ?? 0),
+    outcome: entry.outcome ?? '',
     sinceTaiNs: String(entry.since ?? 0),
     expectedTaiNs: String(entry.expected ?? 0),
   };

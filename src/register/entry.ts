@@ -56,6 +56,8 @@ export interface Entry extends EntryFields {
   readonly changed: number;
   /** Cluster time at which it was closed, TAI ns; null while it is open. */
   readonly closed: bigint | null;
+  /** How it ended; null while it is open. */
+  readonly outcome: Outcome | null;
 }
 
 /** How entries end. */

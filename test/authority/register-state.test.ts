@@ -17,12 +17,12 @@ const full: Entry = {
   ...{ number: 7, kind: 'incident', stage: 'open', opened: 2 ** 40, changed: 2 ** 41, closed: 2n ** 61n },
   ...{ of: 3, sites: ['東京', 'osaka'], subscribers: ['s-1'], responsible: 'olga', readers: 'auditors' },
   ...{ from: 20_000, until: 20_001, due: 20_002, since: 5n, expected: 2n ** 60n },
-  ...{ documents: [hash(1), hash(2)], texts: hash(3) },
+  ...{ documents: [hash(1), hash(2)], texts: hash(3), outcome: 'replaced' },
 };
 const bare: Entry = {
   ...{ number: 9, kind: 'training', stage: 'valid', opened: 0, changed: 0, closed: null, of: null },
   ...{ sites: [], subscribers: [], responsible: null, readers: 'team', from: null, until: null, due: null },
-  ...{ since: null, expected: null, documents: [], texts: null },
+  ...{ since: null, expected: null, documents: [], texts: null, outcome: null },
 };
 
 test('every field of an entry comes back from its row', (t) => {

@@ -133,7 +133,7 @@ test('subscribers who were added to an incident did not hear that it began, and 
   const told = ({ records }: Step) =>
     records.slice(1).map((notice) => [notice.get('kind'), notice.get('subscribers')]);
   cluster.device('a');
-  const [{ subscriber: other = '' } = {}] = cluster.authority.devices();
+  const other = cluster.authority.devices()[0]?.subscriber;
   by('olga', open({ kind: 'incident', fields: { subscribers: ['x-1'] } }));
   t.deepEqual(told(by('olga', change(1, { subscribers: ['x-1', 'x-2'], expected: cluster.now + DAY }))), [
     ['incidentOpened', ['x-2']],

@@ -62,6 +62,7 @@ test('an entry is complete, then due soon, then expired', (t) => {
     opened: 1,
     changed: 1,
     closed: null,
+    outcome: null,
   };
   t.is(standingOf(entry, 20_001), 'complete');
   t.is(standingOf(entry, 20_340), 'soon');

@@ -34,7 +34,7 @@ export const closeEntry = orderKind(
       const found = openEntryOf(register, order);
       if (!found.ok) return found.refusal;
       const leaf = record();
-      const closed = { ...found.entry, changed: leaf, closed: turn.time };
+      const closed = { ...found.entry, changed: leaf, closed: turn.time, outcome: order.outcome };
       register.entries.set(order.entry, closed);
       tellOfEntry(turn, found.entry, closed, leaf);
       return accept(leaf);

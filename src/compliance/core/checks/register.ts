@@ -17,7 +17,6 @@ import {
   type Scene,
   type Wanted,
 } from '../finding.js';
-import type { PastRecord } from '../past.js';
 
 /** It has no steps: it is there, or not. */
 const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
@@ -68,7 +67,7 @@ function byWanted(
 
 /** @param stage that it must have reached; by default `held`, or the only one of a paper */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
-  const entries = scene.facts.entries.filter((entry) => entry.kind === kind).filter(counting(scene));
+  const entries = scene.facts.entries.filter((entry) => entry.kind === kind).filter(counts);
   const isNeeded = entryKinds[kind].needed || drillDaysOf(kind, scene.facts.policy.drillDays) !== undefined;
   if (!isNeeded) return openCases(scene, entries).map((found) => named(kind, null, found));
   const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
@@ -84,28 +83,14 @@ export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): re
 
 /** Those of a kind that have come so far, and were not taken back. */
 export const entriesAt = (scene: Scene, kind: EntryKind, stage: string): readonly EntryFacts[] =>
-  scene.facts.entries
-    .filter((entry) => entry.kind === kind && hasReached(entry, stage))
-    .filter(counting(scene));
+  scene.facts.entries.filter((entry) => entry.kind === kind && hasReached(entry, stage)).filter(counts);
 
 const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
   stagesOf(kind).indexOf(stage) >= stagesOf(kind).indexOf(wanted);
 
-/** As many as the state remembers entries. */
-const CLOSINGS = 4_096;
-
-/** A paper ends when it is closed. Work that was closed counts if it was done, which only its record says. */
-function counting({ past }: Scene): (entry: EntryFacts) => boolean {
-  let closings: ReadonlyMap<number, PastRecord> | undefined;
-  return ({ kind, closed, changed }) => {
-    if (closed === null) return true;
-    if (isPaper(kind)) return false;
-    closings ??= new Map(
-      past.records({ type: 'entryClosed' }, CLOSINGS).map((record) => [record.leaf, record]),
-    );
-    return closings.get(changed)?.fields.text('outcome') === 'done';
-  };
-}
+/** A paper ends when it is closed. Work that was closed counts if it was done. */
+const counts = ({ kind, outcome }: EntryFacts): boolean =>
+  outcome === null || (outcome === 'done' && !isPaper(kind));
 
 function named(kind: EntryKind, of: string | null, found: Finding): Finding {
   const { en, ja } = entryKinds[kind];

@@ -92,6 +92,10 @@ export interface RegisterEntry {
    * When an incident is expected to be over. Unit: the same; 0 if nobody said so.
    */
   'expectedTaiNs'?: (number | string | Long);
+  /**
+   * How it ended: done, replaced or mistaken; empty while it is open.
+   */
+  'outcome'?: (string);
 }
 
 export interface RegisterEntry__Output {
@@ -183,4 +187,8 @@ export interface RegisterEntry__Output {
    * When an incident is expected to be over. Unit: the same; 0 if nobody said so.
    */
   'expectedTaiNs': (string);
+  /**
+   * How it ended: done, replaced or mistaken; empty while it is open.
+   */
+  'outcome': (string);
 }
