@@ -7,6 +7,7 @@ import { dayText, readDay } from '../../src/files/written-day.js';
 import { WrittenValueError } from '../../src/files/written-value.js';
 import type { Document } from '../../src/operator/documents.js';
 import { LAST_DAY, MAX_FILES, readers, type EntryFields } from '../../src/register/entry.js';
+import { meansNone } from '../../src/register/entry-list.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../src/register/texts.js';
 import { parseInstant } from './durations.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
@@ -20,7 +21,7 @@ export const entryOptions = {
   subscriber: several('id of a subscriber that it is about; all: every subscriber'),
   responsible: optional('who sees to it: the name of a registered person, or anybody else'),
   from: optional('first day on which it is valid, e.g. 2027-04-01'),
-  until: optional('last day on which it is valid'),
+  until: optional('last day on which it is valid; none takes a day back'),
   due: optional('day by which the next step has to be taken'),
   since: optional('since when an incident lasts, if earlier than now'),
   expected: optional('when an incident is expected to be over; its subscribers are told'),
@@ -70,7 +71,7 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
   const given = <T>(key: keyof EntryFields, value: T | undefined, as: (value: T) => unknown) =>
     value === undefined ? {} : { [key]: as(value) };
   const day = (name: 'from' | 'until' | 'due') =>
-    given(name, flags[name], (text) => parseDay(`--${name}`, text));
+    given(name, flags[name], (text) => (meansNone(text) ? null : parseDay(`--${name}`, text)));
   const instant = (name: 'since' | 'expected') =>
     given(name, flags[name], (text) => parseInstant(`--${name}`, text));
   return {

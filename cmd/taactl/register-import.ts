@@ -9,7 +9,7 @@ import { hexOf } from '../../src/base/bytes.js';
 import { encode } from '../../src/base/cbor.js';
 import type { Document } from '../../src/operator/documents.js';
 import type { Entry, EntryFields } from '../../src/register/entry.js';
-import { columnNames, entryOf, type ListedEntry } from '../../src/register/entry-list.js';
+import { columnNames, entryOf, meansNone, type ListedEntry } from '../../src/register/entry-list.js';
 import { MAX_STATEMENT } from '../../src/verify/orders.js';
 import { responsibleAs, sitesAs, subscribersAs, surroundingOf, type Surrounding } from './entry-names.js';
 import {
@@ -53,7 +53,7 @@ function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array
   if ('fault' in listed) throw faultAt(file, line, listed.fault);
   return atLine(file, line, () => {
     const days = Object.entries(listed.days).flatMap(([name, text]) =>
-      text.trim() === '' ? [] : [[name, parseDay(name, text)]],
+      meansNone(text) ? [] : [[name, parseDay(name, text)]],
     );
     const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
     return { line, listed, days: Object.fromEntries(days) as ReadyEntry['days'], files };

@@ -27,6 +27,9 @@ export type Column = keyof typeof columns;
 /** Without what people type in one way or another: case, full-width letters, blanks around it. */
 export const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
+/** What people write where a day would stand, to say that there is none. */
+export const meansNone = (text: string): boolean => /^(|none|n\/a|[-‐–—―ー]+|なし|無し)$/.test(plain(text));
+
 /** Null: no column is called so. */
 export const columnNamed = (header: string): Column | null =>
   (Object.keys(columns) as Column[]).find((column) =>

@@ -19,14 +19,17 @@ export function lastDay({ kind, from, until }: Entry, drillDays: DrillDays = {})
   return until ?? (from === null || days === null ? null : from + days);
 }
 
-export function lacksOf(entry: Entry): readonly Demand[] {
-  const lacks = { documents: entry.documents.length === 0, until: lastDay(entry) === null } as const;
+/** With `erased` for each of its documents. */
+type Judged = Entry & { readonly erased: readonly boolean[] };
+
+export function lacksOf(entry: Judged): readonly Demand[] {
+  const lacks = { documents: !entry.erased.includes(false), until: lastDay(entry) === null } as const;
   return entryKinds[entry.kind].demands.filter((demand) =>
     demand === 'documents' || demand === 'until' ? lacks[demand] : entry[demand] === null,
   );
 }
 
-export function standingOf(entry: Entry, today: Day, drillDays: DrillDays = {}): Standing {
+export function standingOf(entry: Judged, today: Day, drillDays: DrillDays = {}): Standing {
   if (entry.closed !== null) return 'closed';
   const last = lastDay(entry, drillDays);
   if (last !== null && last < today) return 'expired';

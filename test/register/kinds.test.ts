@@ -43,7 +43,7 @@ test('a row says what it lacks, in both languages', (t) => {
 });
 
 test('an entry is complete, then due soon, then expired', (t) => {
-  const entry: Entry = {
+  const entry: Entry & { erased: boolean[] } = {
     number: 1,
     kind: 'power-supply',
     stage: 'valid',
@@ -58,6 +58,7 @@ test('an entry is complete, then due soon, then expired', (t) => {
     expected: null,
     readers: 'auditors',
     documents: [new Uint8Array(32)],
+    erased: [false],
     texts: null,
     opened: 1,
     changed: 1,
@@ -69,6 +70,7 @@ test('an entry is complete, then due soon, then expired', (t) => {
   t.is(standingOf(entry, 20_366), 'soon');
   t.is(standingOf(entry, 20_367), 'expired');
   t.is(standingOf({ ...entry, due: 20_000 }, 20_001), 'overdue');
-  t.is(standingOf({ ...entry, documents: [] }, 20_001), 'incomplete');
+  t.is(standingOf({ ...entry, documents: [], erased: [] }, 20_001), 'incomplete');
+  t.is(standingOf({ ...entry, erased: [true] }, 20_001), 'incomplete');
   t.is(standingOf({ ...entry, closed: 1n }, 30_000), 'closed');
 });

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { responsibleAs, sitesAs, subscribersAs } from '../../cmd/taactl/entry-names.js';
-import { parseDay, textsDocument } from '../../cmd/taactl/entry-options.js';
+import { parseDay, plainFields, textsDocument } from '../../cmd/taactl/entry-options.js';
 import { rowsIn } from '../../cmd/taactl/register-list-file.js';
 import { documentOf } from '../../src/operator/documents.js';
 import { decodeTexts, MAX_NOTE } from '../../src/register/texts.js';
@@ -44,6 +44,14 @@ test('a day that an entry cannot hold is refused with what to do', (t) => {
   });
   t.throws(() => parseDay('from', '昭和39年10月1日'), {
     message: /between 1970-01-02 and 2243-.*into the note/,
+  });
+});
+
+test('a day that was set could not be taken back', (t) => {
+  t.deepEqual(plainFields({ from: '2026-04-01', until: 'なし', due: 'None' }), {
+    from: 20_544,
+    until: null,
+    due: null,
   });
 });
 

@@ -155,9 +155,9 @@ function judge(scene: Scene, entry: EntryFacts, stage: string): Finding {
 }
 
 function lackOf({ facts }: Scene, entry: EntryFacts, today: number): Finding | null {
-  const { demands, days } = entryKinds[entry.kind];
+  const { days } = entryKinds[entry.kind];
   const { from, responsible } = entry;
-  if (demands.includes('documents') && !entry.erased.includes(false))
+  if (lacksOf(entry).includes('documents'))
     return red('it has no document', '文書がありません', mending(entry, '--file FILE'));
   // East of Greenwich, today is tomorrow for some hours. A new version of the TAA policy is announced while the last one holds.
   if (from !== null && from > today + 1 && entry.kind !== 'taa-policy') {
