@@ -42,13 +42,20 @@ async function documentsOf({ connection }: Connected): Promise<readonly StoredDo
   return (await connection.call('ListDocuments', {})).value.documents;
 }
 
-/** @throws CliError if none or several are meant */
-async function documentMeant(connected: Connected, text: string): Promise<StoredDocument__Output> {
+/**
+ * A whole hash may also be of one that only a waiting order names: whoever approves that reads it first.
+ * @throws CliError if none or several are meant
+ */
+async function documentMeant(
+  connected: Connected,
+  text: string,
+): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
   const wanted = text.trim().toLowerCase();
   if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH is at least 4 hexadecimal digits of it');
   const found = (await documentsOf(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));
   if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
   if (found[0] !== undefined) return found[0];
+  if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
   throw new CliError(exitCodes.failed, 'NOT_FOUND', `no record names a document ${text}, or it was erased`);
 }
 

@@ -13,7 +13,7 @@ import { RpcError } from '../../src/wire/rpc-error.js';
 import { documentMaker, sendAll, textsDocument } from './entry-options.js';
 import { requireVersion } from './orders.js';
 import { CliError, exitCodes, messageOf, usageError } from './outcome.js';
-import { entryNumbered, today, withTexts, type KnownEntry } from './register-entries.js';
+import { entryNumbered, keptDocuments, today, withTexts, type KnownEntry } from './register-entries.js';
 import { numbersIn } from './register-steps.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
 import { printable, renderFields } from './table.js';
@@ -166,22 +166,17 @@ async function attach(
   make: Make,
 ): Promise<Committed> {
   // Somebody may have changed it meanwhile.
-  const {
-    kind,
-    changed: after,
-    title,
-    people,
-    note,
-    files,
-    documents,
-  } = await withTexts(holding, await entryNumbered(holding, number));
+  const entry = await withTexts(holding, await entryNumbered(holding, number));
+  const { kind, changed: after, title, people, note } = entry;
   const file = make(bytesOf(`${protocol.join('\n')}\n`));
-  const name = `protocol-${documents.length + 1}.txt`;
-  const names = [...documents.map((_, at) => files[at] ?? ''), name];
-  const texts = textsDocument({ title, people, note, files: names }, make);
+  const all = [
+    ...keptDocuments(entry),
+    { hash: file.hash, name: `protocol-${entry.documents.length + 1}.txt` },
+  ];
+  const texts = textsDocument({ title, people, note, files: all.map(({ name }) => name) }, make);
   await sendAll(holding, [file, texts]);
   const day = stage === 'held' ? { from: today() } : {};
-  const change = { ...day, documents: [...documents, file.hash], texts: texts.hash };
+  const change = { ...day, documents: all.map(({ hash }) => hash), texts: texts.hash };
   return holding.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
 }
 

@@ -52,7 +52,7 @@ export function parseDay(name: string, text: string): number {
   try {
     const day = readDay(text);
     if (day >= 1 && day <= LAST_DAY) return day;
-    const remedy = day < 1 ? 'put it into the note' : 'leave it out for what does not end';
+    const remedy = day < 1 ? 'put it into the note' : 'name a nearer day, or none';
     throw new WrittenValueError(text, `is not between ${dayText(1)} and ${dayText(LAST_DAY)}`, remedy);
   } catch (cause) {
     if (!(cause instanceof WrittenValueError)) throw cause;

@@ -18,7 +18,7 @@ import { entryKinds } from '../../src/register/kinds.js';
 import { parseInstant } from './durations.js';
 import { responsibleAs, surroundingOf } from './entry-names.js';
 import { parseDay, sendAll, textsDocument } from './entry-options.js';
-import { withTexts } from './register-entries.js';
+import { keptDocuments, withTexts } from './register-entries.js';
 import { usageError } from './outcome.js';
 import { publishedIn, termsOf, type Published, type Written } from './practice-versions.js';
 import type { Connected } from './settings.js';
@@ -78,9 +78,7 @@ export async function publication(
       ? entry
       : responsibleAs(flags.responsible, await surroundingOf(connected));
   // The oldest leave the list of the entry; the versions after them still name them.
-  const kept = (entry?.documents ?? []).flatMap((hash, n) =>
-    entry?.erased[n] === true ? [] : [{ hash, name: entry?.files[n] ?? '' }],
-  );
+  const kept = entry === null ? [] : keptDocuments(entry);
   const files = [
     { hash: document.hash, name: `version-${version.number}.cbor` },
     { hash: page.hash, name: pageName(version.number) },

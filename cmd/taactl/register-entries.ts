@@ -107,6 +107,10 @@ export async function withTexts({ connection }: Connected, entry: KnownEntry): P
   };
 }
 
+/** What a new list of its documents can name: an order waits until a majority has each, and nobody has what was erased. */
+export const keptDocuments = ({ documents, files, erased }: KnownEntry) =>
+  documents.map((hash, n) => ({ hash, name: files[n] ?? '' })).filter((_, n) => erased[n] !== true);
+
 export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
 

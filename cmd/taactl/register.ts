@@ -30,6 +30,7 @@ import {
   drillDaysAt,
   entriesOf,
   entryNumbered,
+  keptDocuments,
   today,
   withTexts,
   type KnownEntry,
@@ -303,11 +304,12 @@ const change = command(
     await submitOrder(flags, session, async (connected) => {
       const entry = await withTexts(connected, await entryNumbered(connected, flags.number));
       const { named, people } = await namesIn(connected, entry.kind, flags);
+      const all = files.length === 0 ? null : [...keptDocuments(entry), ...files];
       const says = {
         title: flags.title ?? entry.title,
         people: people ?? entry.people,
         note: flags.note ?? entry.note,
-        files: [...entry.files, ...files.map(({ name }) => name)],
+        files: all?.map(({ name }) => name) ?? entry.files,
       };
       const isSaid = files.length > 0 || [flags.title, flags.note, people].some((given) => given != null);
       const texts = isSaid ? textsDocument(says, make) : null;
@@ -319,9 +321,7 @@ const change = command(
         change: {
           ...plainFields(flags),
           ...named,
-          ...(files.length === 0
-            ? {}
-            : { documents: [...entry.documents, ...files.map(({ hash }) => hash)] }),
+          ...(all === null ? {} : { documents: all.map(({ hash }) => hash) }),
           ...(texts === null ? {} : { texts: texts.hash }),
         },
       };

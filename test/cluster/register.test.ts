@@ -87,6 +87,14 @@ test.serial(
       cluster.names.map(count),
       cluster.names.map(() => 2),
     );
+    writeFileSync(file('new.pdf'), 'the plan without names');
+    const added = (await admin('document', 'add', file('new.pdf'), '-o', 'json')).json();
+    const [unnamed] = added['documents'] as { hash: string }[];
+    const read = await admin('document', 'get', unnamed?.hash ?? '', '--out', file('to-approve.pdf'));
+    t.is(read.code, 0, `an approver reads what no record names yet: ${read.err}`);
+    const replaced = await admin('register', 'change', '1', '--file', file('new.pdf'));
+    t.is(replaced.code, 0, `the erased one is not named again: ${replaced.err}`);
+    t.like((await admin('register', 'show', '1', '-o', 'json')).json(), { documents: [{ name: 'new.pdf' }] });
     await sendDocument(cluster.operator, { ...salted, hash: unhex(hash) });
     const gone = await admin('document', 'get', hash, '--out', file('gone.pdf'));
     t.regex(gone.err, /erased/, 'a file that is there does not bring it back');

@@ -40,7 +40,7 @@ test('a long note was taken, and then the entry had neither note nor title', (t)
 
 test('a day that an entry cannot hold is refused with what to do', (t) => {
   t.throws(() => parseDay('until', '9999/12/31'), {
-    message: /^until: .*leave it out for what does not end/,
+    message: /^until: .*name a nearer day, or none/,
   });
   t.throws(() => parseDay('from', '昭和39年10月1日'), {
     message: /between 1970-01-02 and 2243-.*into the note/,
