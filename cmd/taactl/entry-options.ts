@@ -127,12 +127,16 @@ export function readDocument(path: string, make: (bytes: Uint8Array) => Document
   return { name: basename(path), hash, size, readAgain };
 }
 
+/** A Mac writes ガ as two characters, and then nobody finds it. Normalising the whole would also change the old kanji of names. */
+const composed = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
+
 /**
  * Apply cannot look into texts, and nodes take those that are too long for missing: title and all.
  * @throws CliError usage
  */
 export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
-  const { title, people, note, files } = texts;
+  const [title, people, note] = [composed(texts.title), composed(texts.people), composed(texts.note)];
+  const files = texts.files.map(composed);
   const lengths = [
     ['the title has', title.length, 'characters', MAX_TITLE],
     ['the note has', note.length, 'characters', MAX_NOTE],
@@ -141,17 +145,7 @@ export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Do
   ] as const;
   for (const [what, length, unit, most] of lengths)
     if (length > most) throw usageError(`${what} ${length} ${unit}, and at most ${most} are possible`);
-  // A Mac writes ガ as two characters, and then nobody finds it.
-  const composed = (text: string): string =>
-    text.normalize().length < text.length ? text.normalize() : text;
-  return make(
-    encodeTexts({
-      title: composed(title),
-      people: composed(people),
-      note: composed(note),
-      files: files.map(composed),
-    }),
-  );
+  return make(encodeTexts({ title, people, note, files }));
 }
 
 export async function sendAll(

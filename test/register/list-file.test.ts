@@ -32,8 +32,8 @@ test('a long note was taken, and then the entry had neither note nor title', (t)
   const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
   const longest = '長'.repeat(MAX_NOTE);
   const files = Array.from({ length: 64 }, () => '名'.repeat(255));
-  const texts = { title: 'ガ', people: longest, note: longest, files };
-  t.deepEqual(decodeTexts(textsDocument({ ...texts, title: 'ガ'.normalize('NFD') }, make).bytes), texts);
+  const texts = { title: '\ufa19ガ', people: longest, note: longest, files };
+  t.deepEqual(decodeTexts(textsDocument({ ...texts, title: '\ufa19カ\u3099' }, make).bytes), texts);
   t.throws(() => textsDocument({ ...texts, note: `${longest}.` }, make), { message: /note has 20001 char/ });
   t.throws(() => textsDocument({ ...texts, files: [...files, 'a'] }, make), { message: /65 documents/ });
 });
