@@ -68,6 +68,7 @@ export function entryNumber(name: string, number: number): number {
 
 /** The fields that flags alone decide. @throws CliError usage */
 export function plainFields(flags: EntryFlags): Partial<EntryFields> {
+  if (flags.title?.trim() === '') throw usageError('--title is empty; say what the entry is called');
   const given = <T>(key: keyof EntryFields, value: T | undefined, as: (value: T) => unknown) =>
     value === undefined ? {} : { [key]: as(value) };
   const day = (name: 'from' | 'until' | 'due') =>

@@ -254,7 +254,6 @@ const open = command(
   async (flags, session) => {
     const kind = kindOf(flags.kind);
     if (kind === 'taa-policy') throw usageError(NOT_BY_HAND);
-    if (flags.title.trim() === '') throw usageError('--title is empty; say what the entry is called');
     const fields = plainFields(flags);
     if (entryKinds[kind].each === 'site' && flags.site === undefined)
       throw usageError(`a ${kind} belongs to a site; give --site`);

@@ -1,8 +1,8 @@
 /**
  * Encodes the whole state, and decodes it. The encoding is deterministic: equal states give equal bytes, however they
- * were reached, so that nodes can compare digests. Decoding is strict: only what `encodeState` writes is accepted (the lists of
- * the register when they are first needed). A
- * snapshot of a newer format or state machine is refused with the remedy.
+ * were reached, so that nodes can compare digests. Decoding is strict: only what `encodeState` writes is accepted; the
+ * lists of the register are examined when they are first needed. A snapshot of a newer format or state machine is
+ * refused with the remedy.
  */
 
 import { taiNs } from '../time/types.js';

@@ -55,6 +55,10 @@ test('a day that was set could not be taken back', (t) => {
   });
 });
 
+test('a change could empty the title that an opening demands', (t) => {
+  t.throws(() => plainFields({ title: ' ' }), { message: /--title is empty/ });
+});
+
 const known = { people: ['suzuki', 'Ito', 'ITO'], sites: ['tokyo'], subscribers: ['s-1'] };
 
 test('a registered person in other letters was taken for an outsider, whom nobody tells', (t) => {

@@ -89,8 +89,8 @@ const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
   stagesOf(kind).indexOf(stage) >= stagesOf(kind).indexOf(wanted);
 
 /** A paper ends when it is closed. Work that was closed counts if it was done. */
-const counts = ({ kind, outcome }: EntryFacts): boolean =>
-  outcome === null || (outcome === 'done' && !isPaper(kind));
+const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
+  closed === null || (outcome === 'done' && !isPaper(kind));
 
 function named(kind: EntryKind, of: string | null, found: Finding): Finding {
   const { en, ja } = entryKinds[kind];
