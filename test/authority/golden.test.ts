@@ -1,7 +1,7 @@
 /**
- * The golden stories of clusters that were born at version 5 and never raised: what was committed, and which records and
- * which state came of it. Whatever later programs change, they make the same. The last program that knew no version 6
- * wrote the files; they are never made anew.
+ * Golden histories of the released state machine versions: what was committed, and which records and which state came of
+ * it. Every later program must make the same bytes. The releases themselves wrote the files, which are never made anew.
+ * A history whose name ends in `.raised` was born at version 5; the others were born at the version of their folder.
  */
 
 import { orderNames } from '../../src/authority/orders/index.js';
@@ -16,17 +16,19 @@ import { decode, type CborMap } from '../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../src/verify/recovery.js';
 import { fixture } from '../verify/fixtures.js';
 import { hex } from '../verify/random.js';
-import { Cluster, directoryOf } from './cluster.js';
+import { bornAt, directoryOf } from './cluster.js';
 import { decodeStory, replay } from './recorded-story.js';
 
-const stories = readdirSync(fixture('formats/version-5')).map(
-  (file) =>
-    [file.replace('.cbor', ''), decodeStory(readFileSync(fixture(`formats/version-5/${file}`)))] as const,
-);
+const storiesOf = (version: number) =>
+  readdirSync(fixture(`formats/version-${version}`)).map((file) => {
+    const story = decodeStory(readFileSync(fixture(`formats/version-${version}/${file}`)));
+    return [file.replace('.cbor', ''), story, version] as const;
+  });
+const stories = storiesOf(5);
 
-for (const [title, story] of stories) {
-  test(`born at version 5, the story of ${title} gives the records and the state of then`, (t) => {
-    const cluster = new Cluster();
+for (const [title, story, version] of [...stories, ...storiesOf(6)]) {
+  test(`at version ${version}, the history ${title} gives the records and the state of its release`, (t) => {
+    const cluster = bornAt(title.endsWith('.raised') ? 5 : version);
     replay(cluster, story, (entry) => {
       // A restart from an image in the middle of the story changes nothing either.
       if (entry === Math.floor(story.entries.length / 2)) cluster.restart();
