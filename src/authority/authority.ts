@@ -92,6 +92,7 @@ class StateMachine implements Authority {
       // (`orderIn`), and where the code compares `state.version`.
       case 5:
       case 6:
+      case 7:
         return this.#applyEntry(entry, nextLeaf);
       default:
         throw newerVersion(this.#state.version);

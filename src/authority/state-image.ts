@@ -48,9 +48,9 @@ import {
 /**
  * The newest format. 2 added the members, 3 the people, 4 the releases of clocks, 5 the preferred site. A state of an
  * earlier state machine version than 6 is written in the oldest format that can express it: the parts that a newer one
- * adds are then still as they were in the genesis. 6 is what state machine version 6 writes.
+ * adds are then still as they were in the genesis. From version 6 on, the format has the number of the state machine version.
  */
-export const SNAPSHOT_VERSION = 6;
+export const SNAPSHOT_VERSION = 7;
 
 const LIMITS = { maxBytes: 0x7fff_ffff, maxDepth: 10 };
 
@@ -97,7 +97,7 @@ const outcomeBody = (outcome: CommandOutcome): CborObject =>
 
 function formatOf(state: State): number {
   const { members, people, releases, version } = state;
-  if (version >= 6) return SNAPSHOT_VERSION;
+  if (version >= 6) return version;
   if (members.preferredSite !== null) return 5;
   if (releases.size > 0) return 4;
   if (people.changed) return 3;

@@ -22,7 +22,7 @@ import type { Interruption } from './service.js';
 
 /** The state machine versions that this program can apply. What the newest one changes stands where the code compares `version` with it. */
 export const OLDEST_VERSION = 5;
-export const SUPPORTED_VERSION = 6;
+export const SUPPORTED_VERSION = 7;
 
 export const MAX_SESSIONS = 8;
 /**

@@ -1,5 +1,5 @@
 /**
- * The program of the first release, built from this repository's history: what people installed, wrote programs against, and
+ * The program of a release, built from this repository's history: what people installed, wrote programs against, and
  * filled data directories with. Needs a clone that has this commit (not a shallow one).
  */
 
@@ -13,7 +13,9 @@ import type * as TaactlModule from '../../cmd/taactl/program.js';
 import type * as SdkModule from '../../src/sdk/index.js';
 import type * as VerifyModule from '../../src/verify/index.js';
 
-const RELEASED = '5178759';
+/** The released commits, by the state machine version that each brought. */
+export const RELEASES = { 5: '5178759', 6: '49c8dd97' } as const;
+export type Release = (typeof RELEASES)[keyof typeof RELEASES];
 
 const root = process.cwd();
 /** Below node_modules, where the released program finds its packages, and where nobody looks for sources. */
@@ -30,9 +32,9 @@ export interface ReleasedProgram {
 }
 
 /** Builds it once for each clone. */
-export async function releasedProgram(): Promise<ReleasedProgram> {
-  const directory = join(cache, `taa-${RELEASED}`);
-  if (!existsSync(directory)) build(directory);
+export async function releasedProgram(release: Release = RELEASES[5]): Promise<ReleasedProgram> {
+  const directory = join(cache, `taa-${release}`);
+  if (!existsSync(directory)) build(release, directory);
   const load = (module: string): Promise<unknown> =>
     import(pathToFileURL(join(directory, 'dist', module)).href);
   return {
@@ -47,18 +49,18 @@ export async function releasedProgram(): Promise<ReleasedProgram> {
 }
 
 /** In a directory of its own that is renamed when complete: two tests may build at the same time. */
-function build(directory: string): void {
+function build(release: Release, directory: string): void {
   mkdirSync(cache, { recursive: true });
   const scratch = mkdtempSync(join(cache, 'building-'));
   try {
-    const parts = ['cmd', 'src', 'proto', 'deploy', 'package.json', 'tsconfig.json'];
-    const archive = spawnSync('git', ['archive', RELEASED, '--', ...parts], {
+    const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
+    const archive = spawnSync('git', ['archive', release, '--', ...parts], {
       cwd: root,
       maxBuffer: 1 << 28,
     });
     if (archive.status !== 0)
       throw new Error(
-        `this clone lacks commit ${RELEASED}, the first release (${archive.stderr.toString().trim()}); fetch it with: git fetch --unshallow`,
+        `this clone lacks the released commit ${release} (${archive.stderr.toString().trim()}); fetch it with: git fetch --unshallow`,
       );
     execFileSync('tar', ['-x', '-C', scratch], { input: archive.stdout });
     const tsconfig = join(scratch, 'tsconfig.json');

@@ -237,7 +237,7 @@ export function describe(seed: number): WorldDescription {
     spares,
     trims,
     born,
-    approvals: born === SUPPORTED_VERSION && new Prng(seed ^ 0xa990).chance(0.4),
+    approvals: born > OLDEST_VERSION && new Prng(seed ^ 0xa990).chance(0.4),
     recordsAtOnce: trims && new Prng(seed ^ 0x1ea5).chance(0.5) ? 10 : 1,
     readEveryMs: prng.chance(0.5) ? 120 : 0,
     ...clocks,
