@@ -26,10 +26,10 @@ import { coreSnapshot } from './metrics.js';
 import { MonthlyReports } from './monthly-reports.js';
 import { NodeHistory } from './node-history.js';
 import { reportDaily } from './node-report.js';
-import { deliverNotices } from './notice-delivery.js';
+import { deliverNotices } from './delivery/index.js';
 import { PracticeWatch } from './practice-watch.js';
 import { ServingWatch } from './serving-watch.js';
-import { StaffMail } from './staff-mail.js';
+import { StaffMail } from './delivery/staff-mail.js';
 import type { Ground } from './ground.js';
 import { closeWorld, coreIn, openWorld, type World, type WorldOptions } from './world.js';
 

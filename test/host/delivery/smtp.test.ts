@@ -4,13 +4,13 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { MailWay, MAX_ATTACHED_BYTES } from '../../src/host/mail-way.js';
-import type { SmtpConfig } from '../../src/host/notice-config.js';
-import type { Attachment, Attempt } from '../../src/host/notice-post.js';
-import { directoryFor } from '../directory-for.js';
-import { freePorts } from '../../src/lab/ports.js';
-import { MailServer, eximPath } from './mail-server.js';
-import { readMail, type Mail } from './read-mail.js';
+import { SmtpTransport, MAX_ATTACHED_BYTES } from '../../../src/host/delivery/smtp.js';
+import type { SmtpConfig } from '../../../src/host/notice-config.js';
+import type { Attachment, Attempt } from '../../../src/host/delivery/dispatcher.js';
+import { directoryFor } from '../../directory-for.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { MailServer, eximPath } from '../mail-server.js';
+import { readMail, type Mail } from '../read-mail.js';
 
 const mailTest = (title: string, body: (t: ExecutionContext) => Promise<void>): void => {
   if (eximPath === undefined)
@@ -24,8 +24,8 @@ async function withServer(t: ExecutionContext) {
   const server = new MailServer(directory, port);
   await server.start();
   t.teardown(() => server.stop());
-  const way = (changes: Partial<SmtpConfig> = {}): MailWay => {
-    const made = new MailWay(
+  const way = (changes: Partial<SmtpConfig> = {}): SmtpTransport => {
+    const made = new SmtpTransport(
       {
         server: { host: '127.0.0.1', port: server.port },
         tls: 'none',
@@ -42,7 +42,7 @@ async function withServer(t: ExecutionContext) {
 }
 
 const send = (
-  way: MailWay,
+  way: SmtpTransport,
   mailbox: string,
   subject = 'Stopped',
   text = 'One line\n',
@@ -115,7 +115,7 @@ mailTest(
   'a server that is away, wants an account, or has no TLS: nobody is refused for it, and nothing is sent',
   async (t) => {
     const { directory, server, way } = await withServer(t);
-    const why = async (mail: MailWay): Promise<string> => {
+    const why = async (mail: SmtpTransport): Promise<string> => {
       const attempt = await send(mail, 'ops');
       return attempt.kind === 'away' ? attempt.why : attempt.kind;
     };

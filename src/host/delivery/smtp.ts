@@ -3,13 +3,13 @@
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type * as Nodemailer from 'nodemailer';
-import { fileKinds, readNamedText } from '../files/named-file.js';
-import { withoutFiles } from '../notices/index.js';
-import type { SmtpConfig } from './notice-config.js';
-import type { Attachment, Attempt, Envelope, Way } from './notice-post.js';
+import { fileKinds, readNamedText } from '../../files/named-file.js';
+import { withoutFiles } from '../../notices/index.js';
+import type { SmtpConfig } from '../notice-config.js';
+import type { Attachment, Attempt, Envelope, Transport } from './dispatcher.js';
 
 /** A server that does not answer must not keep the others waiting. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** Of all files of a message. Encoded they stay below 10 MB, which nearly every server on the way takes. */
 export const MAX_ATTACHED_BYTES = 7_000_000;
@@ -22,7 +22,7 @@ interface MailFailure {
   readonly message: string;
 }
 
-export class MailWay implements Way {
+export class SmtpTransport implements Transport {
   readonly #config: SmtpConfig;
   readonly #cluster: string;
   #transport: ReturnType<typeof transportOf> | null = null;
@@ -116,9 +116,9 @@ export function transportOf({ server, tls, accountFile }: SmtpConfig) {
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'none',
     ...(accountFile === null ? {} : { auth: accountIn(accountFile) }),
-    connectionTimeout: PATIENCE_MS,
-    greetingTimeout: PATIENCE_MS,
-    socketTimeout: PATIENCE_MS,
+    connectionTimeout: TIMEOUT_MS,
+    greetingTimeout: TIMEOUT_MS,
+    socketTimeout: TIMEOUT_MS,
   });
 }
 

@@ -3,10 +3,10 @@
  * verify a receipt. Only to the URL that an order named; a redirection is not followed.
  */
 
-import { bytesOf, concat } from '../base/bytes.js';
-import type { Attempt, Envelope, Way } from './notice-post.js';
+import { bytesOf, concat } from '../../base/bytes.js';
+import type { Attempt, Envelope, Transport } from './dispatcher.js';
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** Before the octets of the request, so that the signature can stand for nothing else. */
 const domain = bytesOf('taa notice v1\0');
 /** Answers that another attempt would only get again. */
@@ -21,7 +21,7 @@ export interface WebhookSender {
   readonly now: () => string;
 }
 
-export class WebhookWay implements Way {
+export class WebhookTransport implements Transport {
   readonly #sender: WebhookSender;
 
   constructor(sender: WebhookSender) {
@@ -42,7 +42,7 @@ export class WebhookWay implements Way {
       const answer = await fetch(address, {
         method: 'POST',
         redirect: 'manual',
-        signal: AbortSignal.timeout(PATIENCE_MS),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
         headers: { 'Content-Type': 'application/json', 'TAA-Node': node, 'TAA-Signature': signature },
         body,
       });

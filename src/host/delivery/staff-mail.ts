@@ -4,12 +4,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { DAY } from '../compliance/core/finding.js';
-import type { Notifier } from '../node/environment.js';
-import type { Compliance, DueEntry } from './compliance-watch.js';
-import { operatorMessage } from './failure.js';
-import { transportOf } from './mail-way.js';
-import type { NoticeConfig, SmtpConfig } from './notice-config.js';
+import { DAY } from '../../compliance/core/finding.js';
+import type { Notifier } from '../../node/environment.js';
+import type { Compliance, DueEntry } from '../compliance-watch.js';
+import { operatorMessage } from '../failure.js';
+import { transportOf } from './smtp.js';
+import type { NoticeConfig, SmtpConfig } from '../notice-config.js';
 
 const WEEK = 7 * DAY;
 

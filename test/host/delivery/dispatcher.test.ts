@@ -1,11 +1,11 @@
 /** The post of notices, in virtual time: contacts that refuse, servers that are away, and leaders that change. */
 
 import test from 'ava';
-import type { SubscriberDetails } from '../../src/authority/subscriber-details.js';
-import type { NoticeSent } from '../../src/authority/testimony.js';
-import { NoticePost, type Attempt, type Envelope } from '../../src/host/notice-post.js';
-import type { Letter } from '../../src/node/letters.js';
-import { taiNs } from '../../src/time/types.js';
+import type { SubscriberDetails } from '../../../src/authority/subscriber-details.js';
+import type { NoticeSent } from '../../../src/authority/testimony.js';
+import { Dispatcher, type Attempt, type Envelope } from '../../../src/host/delivery/dispatcher.js';
+import type { Letter } from '../../../src/node/letters.js';
+import { taiNs } from '../../../src/time/types.js';
 
 const HOUR = 3_600_000;
 
@@ -32,10 +32,10 @@ function town(
   const hash = new Uint8Array(32);
   const settled = (subscriber: string): number =>
     Math.max(0, ...record.filter((each) => each.subscriber === subscriber).map(({ notice }) => notice + 1));
-  const open = (isOnDuty: () => boolean, hasMail = true): NoticePost =>
-    new NoticePost(
+  const open = (isLeader: () => boolean, hasMail = true): Dispatcher =>
+    new Dispatcher(
       {
-        isOnDuty,
+        isLeader,
         subscribers: () => new Map(names.map((name) => [name, record])),
         newest: () => notices.at(-1),
         mailbox: (subscriber) => ({
@@ -82,7 +82,7 @@ function town(
       { notify: ({ code }) => told.push(code) },
       () => now,
     );
-  const pass = async (post: NoticePost, ms: number, step = 10_000): Promise<void> => {
+  const pass = async (post: Dispatcher, ms: number, step = 10_000): Promise<void> => {
     for (const end = now + ms; now < end; now += step) {
       post.look();
       // As many turns as a message has steps.

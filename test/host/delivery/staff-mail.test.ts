@@ -1,15 +1,15 @@
 /** Who is responsible for an entry that is due gets a letter, through a real mail server on loopback. */
 
 import test from 'ava';
-import { ComplianceWatch } from '../../src/host/compliance-watch.js';
-import { rootSection } from '../../src/host/config-section.js';
-import { readNotices } from '../../src/host/notice-config.js';
-import { StaffMail } from '../../src/host/staff-mail.js';
-import { freePorts } from '../../src/lab/ports.js';
-import { Story } from '../compliance/story.js';
-import { directoryFor } from '../directory-for.js';
-import { eximPath, MailServer } from './mail-server.js';
-import { readMail } from './read-mail.js';
+import { ComplianceWatch } from '../../../src/host/compliance-watch.js';
+import { rootSection } from '../../../src/host/config-section.js';
+import { readNotices } from '../../../src/host/notice-config.js';
+import { StaffMail } from '../../../src/host/delivery/staff-mail.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { Story } from '../../compliance/story.js';
+import { directoryFor } from '../../directory-for.js';
+import { eximPath, MailServer } from '../mail-server.js';
+import { readMail } from '../read-mail.js';
 
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
 

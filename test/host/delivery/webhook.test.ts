@@ -4,9 +4,9 @@ import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
-import { freePorts } from '../../src/lab/ports.js';
-import type { Attempt } from '../../src/host/notice-post.js';
-import { WebhookWay } from '../../src/host/webhook-way.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import type { Attempt } from '../../../src/host/delivery/dispatcher.js';
+import { WebhookTransport } from '../../../src/host/delivery/webhook.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 
@@ -35,7 +35,7 @@ async function receiver(t: ExecutionContext) {
   return { calls, port };
 }
 
-const way = new WebhookWay({
+const way = new WebhookTransport({
   cluster: 'taa.example',
   node: 'tokyo1',
   sign: (message) => Promise.resolve(new Uint8Array(sign(null, message, privateKey))),

@@ -5,11 +5,11 @@
  * once a day from then on.
  */
 
-import type { Contact, Language, SubscriberDetails } from '../authority/subscriber-details.js';
-import type { Mailbox } from '../authority/subscribers.js';
-import { MAX_NOTICES_SENT, type NoticeSent } from '../authority/testimony.js';
-import type { Notifier } from '../node/environment.js';
-import type { Letter } from '../node/letters.js';
+import type { Contact, Language, SubscriberDetails } from '../../authority/subscriber-details.js';
+import type { Mailbox } from '../../authority/subscribers.js';
+import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/testimony.js';
+import type { Notifier } from '../../node/environment.js';
+import type { Letter } from '../../node/letters.js';
 
 /** What became of one attempt. */
 export type Attempt =
@@ -39,15 +39,15 @@ export interface Envelope {
 }
 
 /** How messages leave this node. */
-export interface Way {
+export interface Transport {
   /** Never rejects. */
   send(envelope: Envelope): Promise<Attempt>;
   close(): void;
 }
 
-export interface PostOffice {
+export interface DispatcherHost {
   /** Whether this node is the one that sends. */
-  readonly isOnDuty: () => boolean;
+  readonly isLeader: () => boolean;
   /** With a value that is another one as soon as anything about the subscriber has changed. */
   readonly subscribers: () => ReadonlyMap<string, object>;
   /** Leaf of the newest notice. */
@@ -99,9 +99,9 @@ interface Rest {
   readonly until: number;
 }
 
-export class NoticePost {
-  readonly #office: PostOffice;
-  readonly #ways: Readonly<Record<Contact['way'], Way | null>>;
+export class Dispatcher {
+  readonly #office: DispatcherHost;
+  readonly #ways: Readonly<Record<Contact['way'], Transport | null>>;
   readonly #notifier: Notifier;
   readonly #now: () => number;
   readonly #lanes = new Map<string, Lane>();
@@ -116,8 +116,8 @@ export class NoticePost {
   readonly #timer: NodeJS.Timeout;
 
   constructor(
-    office: PostOffice,
-    ways: Readonly<Record<Contact['way'], Way | null>>,
+    office: DispatcherHost,
+    ways: Readonly<Record<Contact['way'], Transport | null>>,
     notifier: Notifier,
     now: () => number = () => performance.now(),
   ) {
@@ -136,7 +136,7 @@ export class NoticePost {
 
   look(): void {
     void this.#record();
-    if (!this.#office.isOnDuty()) {
+    if (!this.#office.isLeader()) {
       // Its successor knows what is on record, and so will this node when it leads again.
       this.#lanes.clear();
       this.#resting.clear();

@@ -1,22 +1,22 @@
 /** The post of notices on a running node: what it needs of the node, and the ways that the configuration gives it. */
 
-import type { Notifier } from '../node/environment.js';
-import type { NodeCore } from '../node/node.js';
-import { formatUtcOf } from '../time/utc-label.js';
-import { MailWay } from './mail-way.js';
-import type { NoticeConfig } from './notice-config.js';
-import { NoticePost } from './notice-post.js';
-import { ReportMail } from './report-mail.js';
-import { WebhookWay } from './webhook-way.js';
+import type { Notifier } from '../../node/environment.js';
+import type { NodeCore } from '../../node/node.js';
+import { formatUtcOf } from '../../time/utc-label.js';
+import { SmtpTransport } from './smtp.js';
+import type { NoticeConfig } from '../notice-config.js';
+import { Dispatcher } from './dispatcher.js';
+import { ReportMail } from '../report-mail.js';
+import { WebhookTransport } from './webhook.js';
 
 export function deliverNotices(
   core: NodeCore,
   { smtp, issuer }: NoticeConfig,
   notifier: Notifier,
-): NoticePost {
+): Dispatcher {
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
-  const webhook = new WebhookWay({
+  const webhook = new WebhookTransport({
     cluster,
     node,
     sign: (message) =>
@@ -29,9 +29,9 @@ export function deliverNotices(
     now: () => formatUtcOf(environment.clockReading()),
   });
   const reports = new ReportMail(core, issuer ?? cluster);
-  return new NoticePost(
+  return new Dispatcher(
     {
-      isOnDuty: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
+      isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
       subscribers: () => core.authority.subscribers(),
       newest: () => core.authority.notices(null, 1)[0]?.leaf,
       mailbox: (subscriber) => core.authority.mailbox(subscriber),
@@ -42,7 +42,7 @@ export function deliverNotices(
       // What could not be committed is sent again, by whoever leads then.
       record: (results) => new Promise((resolve) => core.testimony.noticesSent(results, () => resolve())),
     },
-    { email: smtp === null ? null : new MailWay(smtp, cluster), webhook },
+    { email: smtp === null ? null : new SmtpTransport(smtp, cluster), webhook },
     notifier,
   );
 }
