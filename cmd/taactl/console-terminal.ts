@@ -17,7 +17,7 @@ export interface ConsoleTerminal extends Terminal {
   close(): void;
 }
 
-/** Marks of direction could make a line read as something that is not signed. */
+/** Tables drop controls of direction; whoever signs a text should see that it has them. */
 const withoutMarks = (text: string): string =>
   text.replace(
     /\p{Bidi_Control}/gu,
@@ -26,9 +26,11 @@ const withoutMarks = (text: string): string =>
 
 async function textOf({ person, statement, order, details, notes = [] }: Question): Promise<string> {
   const attached = details === undefined ? [] : await fileFields(order, details.bytes);
-  const signed = renderFields([...statementFields(statement), ...attached]);
+  const signed = renderFields(
+    [...statementFields(statement), ...attached].map(([name, value]) => [name, withoutMarks(value)]),
+  );
   const beside = notes.length === 0 ? '' : `\n${renderFields(notes)}`;
-  return withoutMarks(`\nThe console asks you to sign this as ${person}:\n\n${signed}${beside}\n`);
+  return `\nThe console asks you to sign this as ${person}:\n\n${signed}${beside}\n`;
 }
 
 export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleTerminal {

@@ -5,11 +5,11 @@
 
 import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { stringify } from 'yaml';
+import { Document, visit } from 'yaml';
+import { needsEscape, safeJson, safeLines } from '../../src/base/safe-text.js';
 import { writeFileAtomically } from '../../src/files/atomic-file.js';
 import { usageError } from './outcome.js';
 import { withPlainNumbers } from './plain-numbers.js';
-import { printable } from './table.js';
 
 export const outputFormats = ['table', 'wide', 'json', 'yaml'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
@@ -25,27 +25,29 @@ export interface Sink {
   readonly columns?: number;
 }
 
-/**
- * JSON and YAML leave these control characters as they are, and a terminal would obey them. Both have them only between double
- * quotes, where the escape means the same.
- */
-const escaped = (text: string): string =>
-  text.replace(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
-
-const yamlOf = (value: Json): string => stringify(withPlainNumbers(value), { lineWidth: 0 });
+function yamlOf(value: Json): string {
+  const document = new Document(withPlainNumbers(value));
+  visit(document, {
+    Scalar(_key, scalar) {
+      // Only between double quotes does YAML read an escape.
+      if (typeof scalar.value === 'string' && needsEscape(scalar.value)) scalar.type = 'QUOTE_DOUBLE';
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}
 
 export function printDocument(sink: Sink, format: OutputFormat, value: Json, table: () => string): void {
   switch (format) {
     case 'json':
-      sink.write(escaped(`${JSON.stringify(withPlainNumbers(value), null, 2)}\n`));
+      sink.write(safeJson(`${JSON.stringify(withPlainNumbers(value), null, 2)}\n`));
       return;
     case 'yaml':
-      sink.write(escaped(yamlOf(value)));
+      sink.write(safeJson(yamlOf(value)));
       return;
     case 'table':
     case 'wide':
       // Cells are clean already; remarks below a table may quote what a node said.
-      sink.write(table().split('\n').map(printable).join('\n'));
+      sink.write(safeLines(table()));
   }
 }
 
@@ -53,14 +55,14 @@ export function printDocument(sink: Sink, format: OutputFormat, value: Json, tab
 export function printStreamed(sink: Sink, format: OutputFormat, value: Json, line: () => string): void {
   switch (format) {
     case 'json':
-      sink.write(escaped(`${JSON.stringify(withPlainNumbers(value))}\n`));
+      sink.write(safeJson(`${JSON.stringify(withPlainNumbers(value))}\n`));
       return;
     case 'yaml':
-      sink.write(escaped(`---\n${yamlOf(value)}`));
+      sink.write(safeJson(`---\n${yamlOf(value)}`));
       return;
     case 'table':
     case 'wide':
-      sink.write(line());
+      sink.write(safeLines(line()));
   }
 }
 

@@ -5,12 +5,12 @@
 
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
+import { safeLines, safeText } from '../../src/base/safe-text.js';
 import { loadCommands } from './commands.js';
 import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './modes.js';
 import type { Command } from './options.js';
 import { exitCodeOf, exitCodes, messageOf, usageError } from './outcome.js';
 import { globalOptions, type Session, type Surroundings } from './settings.js';
-import { printable } from './table.js';
 import { commandLine } from './words.js';
 
 export interface ProgramOptions {
@@ -103,7 +103,9 @@ export function runTaactl(options: ProgramOptions, surroundings: Surroundings): 
     const commands = await loadCommands(line.words[0]);
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
-      const session: Session = { ...given, exitCode: exitCodes.ok };
+      // Warnings and questions quote names and reasons, too.
+      const stderr = { write: (text: string) => given.stderr.write(safeLines(text)) };
+      const session: Session = { ...given, stderr, exitCode: exitCodes.ok };
       const cli = commandTree(options.version, session, commands, line.words);
       let help = '';
       await cli.parseAsync([...line.args], {}, (_error, _argv, output) => {
@@ -124,7 +126,7 @@ async function reported({ stderr }: Surroundings, work: () => Promise<number>): 
   try {
     return await work();
   } catch (error) {
-    stderr.write(`taactl: ${printable(messageOf(error))}\n`);
+    stderr.write(`taactl: ${safeText(messageOf(error))}\n`);
     return exitCodeOf(error);
   }
 }

@@ -1,10 +1,11 @@
 /** Tables for terminals: columns padded to equal width, two spaces between them. */
 
+import { safeText as printable } from '../../src/base/safe-text.js';
 import type { Json } from './output.js';
 import { beginningOf, fitted, GAP, leastWidth, linesOf } from './table-fit.js';
 import { widthOf } from './text-width.js';
 
-export { widthOf };
+export { printable, widthOf };
 
 export interface Column<Row> {
   readonly title: string;
@@ -108,10 +109,4 @@ export function fieldsOf(value: Json, path: string): readonly (readonly [string,
 function pad(text: string, width: number, right: boolean): string {
   const space = ' '.repeat(Math.max(0, width - widthOf(text)));
   return right ? space + text : text + space;
-}
-
-/** Text from a server must not control the terminal. */
-export function printable(text: string): string {
-  // eslint-disable-next-line no-control-regex -- control characters are what is looked for
-  return text.replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
 }

@@ -1,14 +1,19 @@
 /** Tables as CSV (RFC 4180) that people open in spreadsheets: text stays text there. */
 
+import { safeText } from './safe-text.js';
+
 const figure = /^[+-]?\d+(\.\d+)?$/;
 
-/** A spreadsheet takes what begins like this for a formula and runs it; an apostrophe makes it text. */
+/**
+ * A spreadsheet takes what begins like this for a formula and runs it; an apostrophe makes it text. Japanese Excel also accepts the
+ * full-width forms, and some programs trim the cell first.
+ */
 const escaped = (text: string): string =>
-  /^[=+\-@\t\r\n]/.test(text) && !figure.test(text) ? `'${text}` : text;
+  /^\s*[=+\-@＝＋－＠−]/.test(text) && !figure.test(text) ? `'${text}` : text;
 
 function cell(text: string): string {
-  const value = escaped(text);
-  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+  const value = escaped(safeText(text));
+  return /[",]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
 }
 
 /** With a byte order mark, without which spreadsheets take Japanese for something else. */

@@ -28,5 +28,7 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       const bytes = readFileSync(join(import.meta.dirname, folder, name));
       assets.set(name === 'index.html' ? '/' : `/${folder}/${name}`, { type, bytes });
     }
-  return assets;
+  // The only module outside the console that the views import.
+  const bytes = readFileSync(join(import.meta.dirname, '../base/safe-text.js'));
+  return assets.set('/base/safe-text.js', { type: 'text/javascript; charset=utf-8', bytes });
 }

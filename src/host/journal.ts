@@ -1,6 +1,7 @@
 /** The lines that taad writes: one JSON object each, which a log collector and a person both read. */
 
 import { fstatSync } from 'node:fs';
+import { safeJson } from '../base/safe-text.js';
 
 export type JournalEntry = Readonly<Record<string, unknown>>;
 
@@ -21,7 +22,7 @@ export interface JournalPlace {
 
 export function journalLine(at: Date, entry: JournalEntry, { node, isJournald }: JournalPlace): string {
   const level = levelOf(entry);
-  const line = JSON.stringify({ at: at.toISOString(), ...entry, level, node });
+  const line = safeJson(JSON.stringify({ at: at.toISOString(), ...entry, level, node }));
   return `${isJournald ? `<${levels[level]}>` : ''}${line}\n`;
 }
 

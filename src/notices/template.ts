@@ -4,6 +4,7 @@
  */
 
 import type { NoticeKind } from '../authority/notice-kinds.js';
+import { safeLines, safeText } from '../base/safe-text.js';
 import { variablesOf, type Values } from './variables.js';
 
 export const MAX_TEMPLATE_BYTES = 16_384;
@@ -63,8 +64,7 @@ export function fill(template: Template, values: Values): Message {
     subject: oneLine(subject ?? '')
       .slice(0, MAX_SUBJECT)
       .replace(/\p{Surrogate}$/u, ''),
-    text: `${text
-      .join('\n')
+    text: `${safeLines(text.join('\n'))
       .replace(/\n{3,}/g, '\n\n')
       .trim()}\n`,
   };
@@ -75,18 +75,15 @@ function lineOf(parts: readonly Part[], values: Values): string | null {
   for (const part of parts) {
     const value = typeof part === 'string' ? part : values[part.variable];
     if (value === undefined) return null;
-    line += value;
+    // A line break in a name could pass for a line of the notice. Only these values have several lines.
+    line += typeof part === 'string' || ['words', 'changes'].includes(part.variable) ? value : oneLine(value);
   }
   return line;
 }
 
-const CONTROLS = /[\p{Cc}\p{Zl}\p{Zp}]+/gu;
-/** They reorder what stands behind them as well. The marks that only a name needs itself stay. */
-const REORDERING = /[\u202a-\u202e\u2066-\u2069]/g;
-
 /** Text from outside as part of one line. */
-export const oneLine = (text: string): string => text.replace(REORDERING, '').replace(CONTROLS, ' ').trim();
+export const oneLine = (text: string): string => safeText(text).trim();
 
 /** Text from outside that may have several lines. */
 export const severalLines = (text: string): string =>
-  text.replace(/\r\n?/g, '\n').split('\n').map(oneLine).join('\n').trim();
+  safeLines(text).split('\n').map(oneLine).join('\n').trim();

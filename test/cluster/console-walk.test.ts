@@ -25,6 +25,7 @@ const PATIENCE_MS = 400_000;
 const DESKTOP = { viewport: { width: 1280, height: 800 }, locale: 'en-GB' };
 const PHONE = { viewport: { width: 360, height: 740 }, locale: 'ja-JP', colorScheme: 'dark' } as const;
 const HOSTILE = '<img src=x> "&amp;" \u202eelpmaxe\u200f';
+const SHOWN = HOSTILE.replace('\u202e', '');
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-walk-'));
 const keyboard = new PassThrough();
@@ -131,20 +132,20 @@ test.serial('an administrator stops a TSA, and what people wrote stays text', as
   await open(admin, 'tsas');
   await follow(admin, 'tsa-wrong');
   await order('Order to stop');
-  await sees(admin, `Stopped: ${HOSTILE}`);
+  await sees(admin, `Stopped: ${SHOWN}`);
   await isUsable(t, admin);
   await order('Release');
   await follow(admin, 'Its records in the log');
   await admin.getByLabel('Type').selectOption('stopOrder');
   await admin.getByRole('button', { name: 'Find' }).click();
   await admin
-    .locator('tr', { hasText: HOSTILE })
+    .locator('tr', { hasText: SHOWN })
     .filter({ hasText: /stop/i })
     .getByRole('link')
     .first()
     .click();
   await sees(admin, 'Verified in this browser');
-  await sees(admin, HOSTILE);
+  await sees(admin, SHOWN);
   await isUsable(t, admin);
 });
 
@@ -156,7 +157,7 @@ test.serial('every page says what it is for, at a desk in English and on a phone
     overview: ['The service runs', 'One TSA failed the audit'],
     clocks: ['laboratory reference'],
     tsas: ['tsa-honest', 'tsa-wrong'],
-    register: [HOSTILE, 'What is not green, and its remedy'],
+    register: [SHOWN, 'What is not green, and its remedy'],
     reports: ['Notices of the last 30 days'],
     log: ['issued the certificate for audit'],
   };

@@ -95,7 +95,7 @@ test.serial(
     const ordered = ask(stop, { ...order, reason: 'drifts\u001b[2J\n\u202e' });
     const question = await shown();
     t.regex(question, /command +stopClient\n/);
-    t.regex(question, /reason +drifts\ufffd\[2J\ufffd<U\+202E>\n/);
+    t.regex(question, /reason +drifts\ufffd\[2J <U\+202E>\n/);
     t.regex(question, /tsa1, of subscriber s-1/);
     t.is(await refusalOf(ask(release, order)), 'failed TERMINAL_BUSY');
     t.is(submitted.length, 0);

@@ -111,7 +111,7 @@ test('a device may issue until its lease ends, it fails or it is stopped', (t) =
 const tagsIn = (child: Child): readonly Tag[] =>
   flat(child).flatMap((each) => (typeof each === 'string' ? [] : [each, ...tagsIn(each.children)]));
 
-test('what people wrote stands whole in an isolated text, in both languages', (t) => {
+test('what people wrote stands in an isolated text without controls of direction, in both languages', (t) => {
   const name = '<b>"&\u2069\u202e';
   const device = { ...deviceWith({ stopped: true }), name, subscriber: name };
   const found = assess(surveyOf([seen('tokyo', { warnings: [name] })], []), [device], {
@@ -124,11 +124,11 @@ test('what people wrote stands whole in an isolated text, in both languages', (t
       listView([device], { text: '', state: '', page: 0 }, () => 0, language),
     ];
     const holders = tagsIn(view).filter(({ children }) =>
-      children.some((each) => typeof each === 'string' && each.includes(name)),
+      children.some((each) => typeof each === 'string' && each === '<b>"&'),
     );
     t.deepEqual(
-      holders.map((tag) => [tag.name, tag.attributes['class']]),
-      Array.from({ length: 5 }, () => ['bdi', 'boxed']),
+      holders.map((tag) => tag.name),
+      Array.from({ length: 5 }, () => 'bdi'),
     );
   }
   t.throws(() => h('a', { href: 'javascript:0' }));

@@ -49,7 +49,7 @@ test('the table has a row for each device, day, failure and gap; no cell is a fo
     t.true(rows.every((row) => row.length === title.length && row.at(-1) === hexOf(derived.hash)));
     t.true(rows.flat().every((cell) => !/^[=@\t\r]|^[+-](?!\d+(\.\d+)?$)/.test(cell)));
     t.deepEqual(new Set(rows.map((row) => row[2])).has(`'${awkward.first}`), true);
-    t.deepEqual(new Set(rows.map((row) => row[2])).has(awkward.second), true);
+    t.deepEqual(new Set(rows.map((row) => row[2])).has(awkward.second.replace('\n', ' ')), true);
     const count = (about: string): number => rows.filter((row) => row[0] === about).length;
     t.deepEqual(['device', 'device-day', 'failure', 'gap', 'stop', 'clock', 'clock-day'].map(count), [
       2,

@@ -44,7 +44,7 @@ test('a stolen node could steer the terminal with a remark below a table, a fiel
   const sink = { write: (text: string) => (shown += text) };
   printDocument(sink, 'table', null, () => 'NODE\nosaka: \u001b[2J\u0007\n');
   t.is(shown, 'NODE\nosaka: \ufffd[2J\ufffd\n');
-  t.is(renderFields([['type\nverdict', 'x']]), 'type\ufffdverdict  x\n');
+  t.is(renderFields([['type\nverdict', 'x']]), 'type verdict  x\n');
   const { err } = await taactl(['status', '--\u001b[2J']);
   t.regex(err, /Unknown argument: \ufffd\[2J/);
 });

@@ -3,6 +3,7 @@
  * HTML, so a text cannot become anything else.
  */
 
+import { safeLines } from '../../base/safe-text.js';
 import type { Plot } from './plot.js';
 
 export interface Behaviour {
@@ -31,21 +32,19 @@ export type Child = Tag | string | number | null | false | readonly Child[];
 
 export function flat(child: Child): readonly (Tag | string)[] {
   if (child === null || child === false) return [];
-  if (typeof child !== 'object') return [String(child)];
+  if (typeof child !== 'object') return [safeLines(String(child))];
   return 'name' in child ? [child] : child.flatMap(flat);
 }
 
 export function h(name: string, attributes: Attributes = {}, ...children: readonly Child[]): Tag {
-  const { href } = attributes;
+  const { href, title } = attributes;
   if (typeof href === 'string' && !href.startsWith('#')) throw new Error('a link must stay in the console');
-  return { name, attributes, children: flat(children) };
+  const shown = typeof title === 'string' ? { ...attributes, title: safeLines(title) } : attributes;
+  return { name, attributes: shown, children: flat(children) };
 }
 
-/**
- * A text that somebody else wrote. Its direction must not reach its neighbours; marks that could end an isolation get a box of their own.
- */
-export const theirs = (text: string): Tag =>
-  h('bdi', { class: /[\u202a-\u202e\u2066-\u2069\u2029]/.test(text) && 'boxed' }, text);
+/** A text that somebody else wrote. Its direction must not reach its neighbours. */
+export const theirs = (text: string): Tag => h('bdi', {}, text);
 
 export const textOf = (child: Child): string =>
   flat(child)
