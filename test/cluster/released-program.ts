@@ -4,7 +4,16 @@
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as LabModule from '../../src/lab/lab-cluster.js';
@@ -18,6 +27,7 @@ export const RELEASES = { 5: '5178759', 6: '49c8dd97' } as const;
 export type Release = (typeof RELEASES)[keyof typeof RELEASES];
 
 const root = process.cwd();
+const FONT = join('dist', 'src', 'report', 'rendering', 'BIZUDPGothic.ttf');
 /** Below node_modules, where the released program finds its packages, and where nobody looks for sources. */
 const cache = join(root, 'node_modules', '.cache');
 
@@ -70,6 +80,12 @@ function build(release: Release, directory: string): void {
     );
     const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
     execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck'], { stdio: 'inherit' });
+    // From the second release on, taad runs as a bundle, and its reports need a font.
+    const bundler = join(scratch, 'scripts', 'join-programs.js');
+    if (existsSync(bundler)) {
+      execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
+      cpSync(join(root, FONT), join(scratch, FONT));
+    }
     renameSync(scratch, directory);
   } catch (error) {
     rmSync(scratch, { recursive: true, force: true });
