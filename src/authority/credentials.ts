@@ -6,6 +6,7 @@ import { voidForKey } from './audits.js';
 import { changeDevice } from './clients.js';
 import type { Credential } from './model.js';
 import type { Given } from './orders/kind.js';
+import { tell } from './outbox.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import { restricted, restrictionFields } from './standing.js';
 import type { Turn } from './turn.js';
@@ -34,6 +35,10 @@ export function judgeCredential(
     credentials: credentials.map((credential) => (credential === concerned ? judged : credential)),
   });
   if (suspended) voidForKey(turn, entry.device);
+  if (!compromised) {
+    const kind = suspended ? 'keySuspended' : 'keyRestored';
+    tell(turn, { kind, leaf, subscribers: [entry.device.subscriber], facts: { device } });
+  }
   return accept(leaf);
 }
 

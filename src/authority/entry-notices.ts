@@ -9,6 +9,7 @@ import { EVERYBODY, type Entry } from '../register/entry.js';
 import { taiNs } from '../time/types.js';
 import { tell } from './outbox.js';
 import { refuse, type CommandRefusal } from './refusals.js';
+import { bearsOnReportsSince } from './reports.js';
 import type { State } from './state.js';
 import type { Turn } from './turn.js';
 
@@ -16,6 +17,12 @@ type Audience = readonly string[] | 'all';
 
 const concerned = ({ kind, subscribers }: Pick<Entry, 'kind' | 'subscribers'>): Audience =>
   kind !== 'incident' ? [] : subscribers.includes(EVERYBODY) ? 'all' : subscribers;
+
+/**
+ * The subscribers of an incident whose cause is announced to all of them, so that all of them hear of its end. Before version 7 of the
+ * state machine such an incident named nobody.
+ */
+export const everybody = ({ version }: State): readonly string[] => (version < 7 ? [] : [EVERYBODY]);
 
 function without({ devices, outbox }: State, these: Audience, those: Audience): Audience {
   if (those === 'all') return [];
@@ -63,6 +70,7 @@ function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: Leaf
   const incident = String(now.number);
   const expected = instantOrNone(now.expected);
   const since = sinceOf(now, turn);
+  correctReports(turn, before, now, leaf);
   if (now.closed !== null) {
     tell(turn, {
       kind: 'incidentClosed',
@@ -76,4 +84,12 @@ function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: Leaf
   tell(turn, { kind: 'incidentOpened', leaf, subscribers: added, facts: { incident, since, expected } });
   if (now.expected !== before?.expected)
     tell(turn, { kind: 'incidentChanged', leaf, subscribers: told, facts: { incident, expected } });
+}
+
+/** An incident can be dated back, be extended to other subscribers, or turn out to be a mistake after its month was reported. */
+function correctReports(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  const isAsBefore = before?.since === now.since && before.subscribers === now.subscribers;
+  if (isAsBefore && now.outcome !== 'mistaken') return;
+  for (const entry of [before ?? now, now])
+    bearsOnReportsSince(turn, leaf, concerned(now), sinceOf(entry, turn));
 }

@@ -12,6 +12,16 @@ export interface NoticeScope {
   readonly device?: string | undefined;
 }
 
+/** Certificates in doubt: those of a device, those that a node issued, or all. An absent end of the period is open. */
+interface DoubtFacts {
+  readonly doubt: number;
+  readonly cause: string;
+  readonly device?: string | undefined;
+  readonly node?: string | undefined;
+  readonly since?: TaiNs | undefined;
+  readonly until?: TaiNs | undefined;
+}
+
 /** Each kind, with what it says beyond the record that it is about. */
 export interface NoticeFacts {
   /** Terms of audits changed: for one device, or for all that have no exceptions of their own. Only what changed. */
@@ -76,11 +86,37 @@ export interface NoticeFacts {
   readonly keyCompromised: {
     readonly device?: string | undefined;
     readonly node?: string | undefined;
+    /** Present if it is not the key with which the device connects. */
+    readonly key?: 'unitKey' | undefined;
     readonly since?: TaiNs | undefined;
   };
+  readonly keySuspended: { readonly device: string };
+  readonly keyRestored: { readonly device: string };
+  readonly doubtRaised: DoubtFacts;
+  /** With the period that applies from now on. */
+  readonly doubtCorrected: DoubtFacts;
+  readonly doubtWithdrawn: DoubtFacts;
+  /** The cluster was recovered. The records of this period are lost, and all devices are held. */
+  readonly recordsLost: {
+    readonly incident?: string | undefined;
+    readonly since: TaiNs;
+    readonly until: TaiNs;
+  };
+  /** How many of the subscriber's devices were released from that hold; a single one is named. */
+  readonly holdReleased: { readonly device?: string | undefined; readonly released: number };
 }
 
 export type NoticeKind = keyof NoticeFacts;
+
+const sinceVersion7 = [
+  'keySuspended',
+  'keyRestored',
+  'doubtRaised',
+  'doubtCorrected',
+  'doubtWithdrawn',
+  'recordsLost',
+  'holdReleased',
+] as const;
 
 /** Orders name them, so that a later version of the state machine adds at most to the end. */
 export const noticeKinds = [
@@ -103,4 +139,9 @@ export const noticeKinds = [
   'incidentClosed',
   'reportMade',
   'keyCompromised',
+  ...sinceVersion7,
 ] as const satisfies readonly NoticeKind[];
+
+/** The first version of the state machine that records notices of this kind. */
+export const versionOfNotice = (kind: NoticeKind): number =>
+  sinceVersion7.some((later) => later === kind) ? 7 : 6;

@@ -5,7 +5,7 @@
 
 import type { LeafIndex } from '../audit/types.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
-import type { NoticeFacts, NoticeKind } from './notice-kinds.js';
+import { versionOfNotice, type NoticeFacts, type NoticeKind } from './notice-kinds.js';
 import { recordLapsed } from './lapsed-notices.js';
 import type { Language } from './subscriber-details.js';
 import type { SubscriberState } from './subscribers.js';
@@ -13,7 +13,7 @@ import type { Trouble } from './troubles.js';
 import type { Turn } from './turn.js';
 
 /** How long a notice is owed to whom it does not reach. */
-const OWED_FOR = 30n * 86_400n * NS_PER_S;
+export const OWED_FOR = 30n * 86_400n * NS_PER_S;
 /** Notices that are owed at once, and subscribers whom they name. The oldest end first; all of them stay in the log. */
 export const MAX_NOTICES = 16_384;
 export const MAX_ADDRESSED = 65_536;
@@ -64,11 +64,11 @@ export interface Telling<K extends NoticeKind> {
 }
 
 /**
- * Tells subscribers something, from version 6 of the state machine on. Call it after the record that it is about, when nothing can be
+ * Tells subscribers something, if the state machine's version knows the kind. Call it after the record that it is about, when nothing can be
  * refused any more. It never fails.
  */
 export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers, facts }: Telling<K>): void {
-  if (turn.state.version < 6) return;
+  if (turn.state.version < versionOfNotice(kind)) return;
   for (const named of subscribers === 'all' ? [null] : portions(subscribers)) {
     const notice = turn.record('notice', {
       kind,

@@ -186,6 +186,25 @@ export function bearsOnReports(
   }
 }
 
+/**
+ * A concern was recorded late, or changed afterwards: the reports on the months from `since` to the present may have to be corrected.
+ * Reports show concerns from version 7 of the state machine on.
+ * @param since TAI ns
+ */
+export function bearsOnReportsSince(
+  turn: Turn,
+  leaf: LeafIndex,
+  subscribers: readonly string[] | 'all',
+  since: bigint,
+): void {
+  if (turn.state.version < 7) return;
+  // The last seconds of a month in UTC already belong to the next one in TAI.
+  const [from, to] = [since / NS_PER_S - MOST_AHEAD, turn.time / NS_PER_S];
+  const oldest = beginningOf(monthOfTai(turn.time) - MONTHS_OPEN);
+  for (const subscriber of subscribers === 'all' ? [''] : subscribers)
+    bearsOnReports(turn, leaf, { subscriber, from: from > oldest ? from : oldest, to });
+}
+
 function forgetOld({ made, later }: ReportsState, time: TaiNs): void {
   for (const map of [made, later])
     for (const [key, { month }] of map) if (!isOpen(month, time)) map.delete(key);

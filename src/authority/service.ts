@@ -10,6 +10,7 @@ import type { Member } from '../verify/membership.js';
 import { voidForStop } from './audits.js';
 import { viewOf } from './members.js';
 import type { Device } from './model.js';
+import { tell } from './outbox.js';
 import { refuse, type CommandRefusal } from './refusals.js';
 import { restricted, restrictionFields } from './standing.js';
 import { MAX_DEVICES, type DeviceState, type State } from './state.js';
@@ -126,7 +127,11 @@ export function followInterruptions(turn: Turn): void {
     if (!each.hasBegun && each.from <= time) begin(turn, each);
   }
   for (const each of state.interruptions) {
-    if (each.hasBegun && each.until !== null && each.until <= time) end(turn, each);
+    if (!each.hasBegun || each.until === null || each.until > time) continue;
+    const leaf = end(turn, each);
+    if (state.version < 7) continue;
+    const facts = { ...narrowed(each.scope), from: time };
+    tell(turn, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, each.scope), facts });
   }
 }
 

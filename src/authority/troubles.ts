@@ -7,6 +7,7 @@
 import type { LeafIndex } from '../audit/types.js';
 import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs } from '../time/types.js';
 import { compareKeys } from '../base/cbor.js';
+import { everybody } from './entry-notices.js';
 import { memberInForce } from './members.js';
 import type { Audit } from './model.js';
 import { tell } from './outbox.js';
@@ -137,7 +138,12 @@ function tellBegin(turn: Turn, trouble: Trouble): void {
   } else {
     const clock = clockOf(turn, id);
     tell(turn, { kind: 'clockOut', leaf, subscribers: 'all', facts: { ...clock, since } });
-    openIncident(turn, { cause: 'clockOutOfTolerance', leaf, sites: [clock.site] });
+    openIncident(turn, {
+      cause: 'clockOutOfTolerance',
+      leaf,
+      sites: [clock.site],
+      subscribers: everybody(turn.state),
+    });
   }
 }
 

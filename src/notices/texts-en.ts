@@ -174,11 +174,85 @@ Please keep the last two: they are the evidence, and taactl report verify checks
     `Somebody else may have this key. It is no longer accepted.
 Device: {device}
 Node of the time authority: {node}
+Which key: {key}
 Possibly since: {since}
 Reason: {reason}
 Reported: {at}
 
 The key can never be used again. If it is one of yours, please make a new one and have its certificate registered.
-Ask us which certificates of that time are in doubt.`,
+Certificates that rest on this key are in doubt from the time at which somebody else may have had it.`,
+  ),
+  keySuspended: letter(
+    'A key of a device was suspended',
+    `A key of {device} was suspended.
+When: {at}
+Reason: {reason}
+
+The device cannot be audited with this key until the key is restored. Without another key it has to stop issuing time-stamps.
+Certificates that were issued before are not affected. Please contact us.`,
+  ),
+  keyRestored: letter(
+    'A key of a device is accepted again',
+    `The suspension of a key of {device} has been lifted.
+When: {at}
+Reason: {reason}
+
+The device can be audited with this key again.`,
+  ),
+  doubtRaised: letter(
+    'Certificates are in doubt',
+    `We can no longer vouch for the certificates and time-stamps described below (doubt {doubt}).
+Cause: {cause}
+Device: {device}
+Node of the time authority: {node}
+Period: {period}
+Reason: {reason}
+
+Evidence that you fetched earlier does not show this. Please fetch it again with taactl cert get, and inform those who rely on it.
+Monthly reports on this period will be corrected. You will hear from us if the period changes or the doubt is withdrawn.`,
+  ),
+  doubtCorrected: letter(
+    'The period of a doubt was corrected',
+    `The period of doubt {doubt} was corrected. It now applies as follows.
+Cause: {cause}
+Device: {device}
+Node of the time authority: {node}
+Period: {period}
+Reason: {reason}
+
+Please fetch your evidence again with taactl cert get. Monthly reports will be corrected where they change.`,
+  ),
+  doubtWithdrawn: letter(
+    'A doubt was withdrawn',
+    `Doubt {doubt} was withdrawn. It no longer applies to the certificates described below.
+Cause: {cause}
+Device: {device}
+Node of the time authority: {node}
+Period: {period}
+Reason: {reason}
+
+A key that was reported as stolen stays refused.
+Please fetch your evidence again with taactl cert get. Monthly reports will be corrected where they change.`,
+  ),
+  recordsLost: letter(
+    'Records were lost, and all devices are held',
+    `The time authority was recovered after a failure. Whatever it recorded in the following period is lost.
+From: {since}
+Until: {until}
+Incident: {incident}
+
+Stop orders and reports of stolen keys may be among the lost records. Every device is therefore held: it is not audited until we release it.
+Please tell us of any stop order or stolen key in this period, and keep the certificates and receipts that your devices received in it.
+Time-stamps of this period are in doubt. You will hear from us when your devices are released.`,
+  ),
+  holdReleased: letter(
+    'Devices were released after the recovery',
+    `Devices that were held after the recovery have been released.
+Number of devices: {released}
+Device: {device}
+When: {at}
+Reason: {reason}
+
+A released device can issue time-stamps again once it has passed its next audit, unless a stop order stands against it.`,
   ),
 };

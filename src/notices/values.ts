@@ -1,5 +1,6 @@
 /** A notice, as its record has it, in words and numbers that its reader knows. */
 
+import { causeTitle } from '../authority/concerns/titles.js';
 import { noticeKinds, type NoticeKind } from '../authority/notice-kinds.js';
 import type { Language } from '../authority/subscriber-details.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
@@ -53,6 +54,7 @@ export function valuesOf(
   }
   const changes = changesIn(facts, reader.language);
   if (changes !== '') values['changes'] = changes;
+  if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], reader.language);
   const reason = behind?.get('reason');
   if (typeof reason === 'string' && reason.trim() !== '') values['reason'] = oneLine(reason);
   // A report has a number as well; the one in a text is always that of the notice.
@@ -75,12 +77,21 @@ export function plainValuesOf(
 
 const isInstant = (name: string): boolean => ['since', 'from', 'until', 'expected'].includes(name);
 
-function textOf(name: string, value: CborValue, { leapTable, nameOf }: Reader): string | null {
+function textOf(name: string, value: CborValue, { language, leapTable, nameOf }: Reader): string | null {
   if (isInstant(name)) return instantText(BigInt(value as number), leapTable);
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return null;
+  if (name === 'cause') return causeTitle('doubt', value, language);
+  if (name === 'key') return causeTitle('keyCompromised', value, language);
   const known = name === 'device' ? nameOf(value) : undefined;
   return known === undefined ? oneLine(value) : `${oneLine(known)} (${value})`;
+}
+
+/** A line with an absent value is left out of a letter, but the period of a doubt must be stated even if an end is open. */
+function periodText(since: string | undefined, until: string | undefined, language: Language): string {
+  if (language === 'ja')
+    return `${since ?? '最初の証明書'} から${until === undefined ? '（終期なし）' : ` ${until} まで`}`;
+  return `from ${since ?? 'the first certificate'} ${until === undefined ? 'on' : `until ${until}`}`;
 }
 
 /** `2026-12-24 08:00:00 JST (2026-12-23 23:00:00 UTC)`: both dates, because they differ for nine hours of every day. */

@@ -9,6 +9,7 @@ export const commonVariables = ['subscriber', 'service', 'number', 'at', 'contac
 type Variable<K extends NoticeKind> =
   | Exclude<keyof NoticeFacts[K], 'was' | 'now' | 'emergency'>
   | (K extends 'termsChanged' ? 'changes' : never)
+  | (K extends `doubt${string}` ? 'period' : never)
   | 'reason'
   | 'words';
 
@@ -31,7 +32,14 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   incidentChanged: ['incident', 'expected'],
   incidentClosed: ['incident', 'since', 'until'],
   reportMade: ['month', 'correction'],
-  keyCompromised: ['device', 'node', 'since', 'reason'],
+  keyCompromised: ['device', 'node', 'key', 'since', 'reason'],
+  keySuspended: ['device', 'reason'],
+  keyRestored: ['device', 'reason'],
+  doubtRaised: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
+  doubtCorrected: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
+  doubtWithdrawn: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
+  recordsLost: ['incident', 'since', 'until'],
+  holdReleased: ['device', 'released', 'reason'],
 };
 
 export const variablesOf = (kind: NoticeKind): readonly string[] => [...commonVariables, ...byKind[kind]];

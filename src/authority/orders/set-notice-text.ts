@@ -1,5 +1,5 @@
 import { oneOf, orderFormat, orNull } from '../../verify/order-fields.js';
-import { noticeKinds } from '../notice-kinds.js';
+import { noticeKinds, versionOfNotice } from '../notice-kinds.js';
 import { textKey } from '../outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { languages } from '../subscriber-details.js';
@@ -21,6 +21,7 @@ export const setNoticeText = orderKind(
   }),
   {
     since: 6,
+    needs: ({ kind }) => versionOfNotice(kind),
     notes: { details: 'the [text](formats.md#notices) as UTF-8; `null`: the built-in one' },
     roles: ['admin', 'operator'],
     approval: 'routine',

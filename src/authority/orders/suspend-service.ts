@@ -1,4 +1,5 @@
 import { orNull, orderFormat, reason } from '../../verify/order-fields.js';
+import { everybody } from '../entry-notices.js';
 import { openIncident } from '../register.js';
 import { noticePeriods } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
@@ -54,7 +55,7 @@ export const suspendService = orderKind(
           cause: 'emergencyStop',
           leaf,
           sites: scope.of === 'site' ? [scope.name] : [],
-          subscribers: subscribers === 'all' ? [] : subscribers,
+          subscribers: subscribers === 'all' ? everybody(state) : subscribers,
         });
       }
       tell(turn, {

@@ -1,0 +1,58 @@
+/** Tells subscribers that certificates are in doubt, and has the monthly reports on that period corrected. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { TaiNs } from '../../time/types.js';
+import { tell } from '../outbox.js';
+import { bearsOnReportsSince } from '../reports.js';
+import type { Turn } from '../turn.js';
+import type { doubtWords } from './titles.js';
+
+interface Period {
+  /** Null: from the first certificate on. */
+  readonly since: TaiNs | null;
+  /** Null: without an end. */
+  readonly until: TaiNs | null;
+}
+
+export interface DoubtChange extends Period {
+  readonly change: 'raised' | 'corrected' | 'withdrawn';
+  /** The number by which people name the doubt. */
+  readonly doubt: number;
+  readonly cause: keyof typeof doubtWords;
+  readonly devices: readonly string[] | 'all';
+  readonly node?: string | undefined;
+  /** The period before a correction. */
+  readonly was?: Period | undefined;
+}
+
+const kinds = { raised: 'doubtRaised', corrected: 'doubtCorrected', withdrawn: 'doubtWithdrawn' } as const;
+
+/** @param leaf the record that raises, corrects or withdraws the doubt */
+export function tellOfDoubt(turn: Turn, leaf: LeafIndex, doubt: DoubtChange): void {
+  if (turn.state.version < 7) return;
+  const { change, cause, node, was = doubt } = doubt;
+  const [since, until] = [doubt.since ?? undefined, doubt.until ?? undefined];
+  for (const { device, subscriber } of addresseesOf(turn, doubt.devices)) {
+    const subscribers = subscriber === null ? 'all' : [subscriber];
+    // The orders that refuse the key of a device or a node send this notice themselves. No order refuses that of a unit for a device.
+    if (change === 'raised' && cause === 'unitKey')
+      tell(turn, { kind: 'keyCompromised', leaf, subscribers, facts: { device, key: cause, since } });
+    const facts = { doubt: doubt.doubt, cause, device, node, since, until };
+    tell(turn, { kind: kinds[change], leaf, subscribers, facts });
+    for (const period of [doubt, was]) bearsOnReportsSince(turn, leaf, subscribers, period.since ?? 0n);
+  }
+}
+
+interface Addressee {
+  readonly device?: string;
+  /** Null: every subscriber. */
+  readonly subscriber: string | null;
+}
+
+function addresseesOf({ state }: Turn, devices: DoubtChange['devices']): readonly Addressee[] {
+  if (devices === 'all') return [{ subscriber: null }];
+  return [...new Set(devices)].sort().flatMap((device) => {
+    const subscriber = state.devices.get(device)?.device.subscriber;
+    return subscriber === undefined ? [] : [{ device, subscriber }];
+  });
+}

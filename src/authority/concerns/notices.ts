@@ -1,0 +1,21 @@
+/** Notices about restrictions of devices, addressed to the subscribers that own them. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { tell } from '../outbox.js';
+import type { Turn } from '../turn.js';
+
+/** One notice for each subscriber, however many of its devices were released from the hold after a recovery. */
+export function tellOfRelease(turn: Turn, leaf: LeafIndex, devices: readonly string[]): void {
+  const bySubscriber = new Map<string, string[]>();
+  for (const device of [...new Set(devices)].sort()) {
+    const subscriber = turn.state.devices.get(device)?.device.subscriber;
+    if (subscriber === undefined) continue;
+    const own = bySubscriber.get(subscriber) ?? [];
+    own.push(device);
+    bySubscriber.set(subscriber, own);
+  }
+  for (const [subscriber, own] of bySubscriber) {
+    const facts = { device: own.length === 1 ? own[0] : undefined, released: own.length };
+    tell(turn, { kind: 'holdReleased', leaf, subscribers: [subscriber], facts });
+  }
+}

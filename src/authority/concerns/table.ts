@@ -1,0 +1,155 @@
+/**
+ * Every restriction, compromise and incident that concerns a subscriber. Each kind reaches the subscriber in three ways: as notices,
+ * on its console and in its monthly report. The last two show whatever src/history/concerns reads from the records listed here.
+ *
+ * Nothing can be forgotten in one of them: the compiler demands a line here for every record type and every notice kind, and a reader
+ * for every kind of concern. test/history/concerns.test.ts demands a scenario for each, which must reach all three.
+ */
+
+import type { NoticeKind } from '../notice-kinds.js';
+import type { RecordType } from '../records.js';
+
+interface ConcernInfo {
+  readonly title: { readonly en: string; readonly ja: string };
+}
+
+/** Reports name the kinds, so none is renamed. */
+export const concerns = {
+  keyCompromised: { title: { en: 'Key reported as stolen', ja: '鍵の危殆化' } },
+  doubt: { title: { en: 'Certificates in doubt', ja: '時刻差証明書の疑義' } },
+  recordsLost: { title: { en: 'Records lost', ja: '記録の消失' } },
+  incident: { title: { en: 'Incident', ja: '障害' } },
+  emergency: { title: { en: 'Emergency interruption', ja: '緊急停止' } },
+  hold: { title: { en: 'Held after a recovery', ja: '復旧後の保留' } },
+  stop: { title: { en: 'Ordered to stop', ja: '発行停止の指示' } },
+  keySuspended: { title: { en: 'Key suspended', ja: '鍵の一時停止' } },
+  interruption: { title: { en: 'Planned interruption', ja: '計画停止' } },
+  termination: { title: { en: 'End of the service', ja: 'サービスの終了' } },
+} as const satisfies Record<string, ConcernInfo>;
+
+export type ConcernKind = keyof typeof concerns;
+
+/** The gravest first. */
+export const concernKinds = Object.keys(concerns) as readonly ConcernKind[];
+
+/** The record or notice is no restriction, compromise or incident of a subscriber. */
+const NOBODY: readonly ConcernKind[] = [];
+
+/** The concerns that a record of each type can begin, change or end. */
+export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKind[] } = {
+  stopOrder: ['stop', 'hold'],
+  stopRelease: ['stop', 'hold'],
+  credential: ['keySuspended', 'keyCompromised'],
+  keyCompromised: ['keyCompromised'],
+  serviceSuspended: ['emergency', 'interruption'],
+  serviceTerminated: ['termination'],
+  serviceResumed: ['interruption', 'termination'],
+  interruption: ['emergency', 'interruption'],
+  incident: ['incident'],
+  entryOpened: ['incident'],
+  entryChanged: ['incident'],
+  entryClosed: ['incident'],
+  recovery: ['recordsLost'],
+  deregistration: ['stop', 'keySuspended', 'hold'],
+
+  // Audits and their terms. Notices, console and report have sections of their own for these.
+  registration: NOBODY,
+  devicePolicy: NOBODY,
+  clusterPolicy: NOBODY,
+  units: NOBODY,
+  measurement: NOBODY,
+  confirmation: NOBODY,
+  certificate: NOBODY,
+  voided: NOBODY,
+  stopAcknowledgement: NOBODY,
+  sessionOpened: NOBODY,
+  sessionClosed: NOBODY,
+
+  // Clocks. One that leaves its accuracy opens an incident, which is a record of its own.
+  clockComparison: NOBODY,
+  clockTransition: NOBODY,
+  clockRelease: NOBODY,
+  clockAnomaly: NOBODY,
+  leapTable: NOBODY,
+  leapEntry: NOBODY,
+  leapCheck: NOBODY,
+  commonView: NOBODY,
+  circularT: NOBODY,
+
+  // Orders that have not taken effect.
+  orderProposed: NOBODY,
+  orderVote: NOBODY,
+  orderLapsed: NOBODY,
+  refused: NOBODY,
+
+  // The means by which subscribers are told.
+  subscriber: NOBODY,
+  subscriberErased: NOBODY,
+  notice: NOBODY,
+  noticeOrder: NOBODY,
+  noticeText: NOBODY,
+  noticesSent: NOBODY,
+  noticeAcknowledgement: NOBODY,
+  report: NOBODY,
+  reportConfirmed: NOBODY,
+  reportDisputed: NOBODY,
+  reportNote: NOBODY,
+
+  // The operation of the cluster. Where it affects subscribers, people open an incident that names them.
+  genesis: NOBODY,
+  versionRaised: NOBODY,
+  sitePreference: NOBODY,
+  person: NOBODY,
+  issuerRenewed: NOBODY,
+  keyDestroyed: NOBODY,
+  membershipOrder: NOBODY,
+  membershipChanged: NOBODY,
+  membershipAttested: NOBODY,
+  membershipAnomaly: NOBODY,
+  nodeStarted: NOBODY,
+  nodeStopping: NOBODY,
+  nodeReport: NOBODY,
+  backupMade: NOBODY,
+  diverged: NOBODY,
+  forkEvidence: NOBODY,
+  stateDigest: NOBODY,
+  documentErased: NOBODY,
+  accessDenied: NOBODY,
+  logRead: NOBODY,
+  labItem: NOBODY,
+};
+
+/**
+ * The concerns whose beginning, change or end a notice of each kind announces. An incident that begins by itself is announced by the
+ * notice about its cause.
+ */
+export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKind[] } = {
+  deviceStopped: ['stop', 'incident'],
+  deviceReleased: ['stop'],
+  keySuspended: ['keySuspended'],
+  keyRestored: ['keySuspended'],
+  keyCompromised: ['keyCompromised', 'keySuspended', 'incident'],
+  doubtRaised: ['doubt', 'keyCompromised', 'incident'],
+  doubtCorrected: ['doubt', 'keyCompromised'],
+  doubtWithdrawn: ['doubt'],
+  recordsLost: ['recordsLost', 'hold', 'incident'],
+  holdReleased: ['hold'],
+  serviceSuspended: ['emergency', 'interruption', 'incident'],
+  serviceResumed: ['emergency', 'interruption', 'termination'],
+  serviceTerminated: ['termination'],
+  incidentOpened: ['incident'],
+  incidentChanged: ['incident'],
+  incidentClosed: ['incident'],
+  clockOut: ['incident'],
+
+  // Results and terms of audits, and announcements that restrict nobody by themselves.
+  deviceFailing: NOBODY,
+  deviceStillFailing: NOBODY,
+  deviceRecovered: NOBODY,
+  termsChanged: NOBODY,
+  clockBack: NOBODY,
+  recoveryExpected: NOBODY,
+  interruptionPlanned: NOBODY,
+  disclosureChanged: NOBODY,
+  reportMade: NOBODY,
+};

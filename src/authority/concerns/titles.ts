@@ -1,0 +1,53 @@
+/** What a concern and its cause are called, in the same words in notices, on the console and in reports. */
+
+import { incidentCauses } from '../../register/incidents.js';
+import type { Language } from '../subscriber-details.js';
+import { concerns } from './table.js';
+
+type Words = Readonly<Record<Language, string>>;
+
+/** Which key was stolen. */
+export const keyWords = {
+  deviceKey: { en: 'key of the device', ja: '機器の鍵' },
+  unitKey: { en: 'key of a time-stamping unit', ja: 'タイムスタンプユニットの鍵' },
+  nodeKey: { en: 'issuing key of a node', ja: 'ノードの発行鍵' },
+} as const satisfies Record<string, Words>;
+
+/** Why certificates are in doubt. */
+export const doubtWords = {
+  deviceKey: { en: 'the key of the device was reported as stolen', ja: '機器の鍵の危殆化' },
+  unitKey: {
+    en: 'the key of a time-stamping unit was reported as stolen',
+    ja: 'タイムスタンプユニットの鍵の危殆化',
+  },
+  nodeKey: { en: 'the issuing key of a node was reported as stolen', ja: 'ノードの発行鍵の危殆化' },
+  clockFault: { en: 'a node reported a fault of its clock', ja: 'ノードの時計の異常' },
+  recovery: { en: 'records were lost before a recovery', ja: '復旧に伴う記録の消失' },
+} as const satisfies Record<string, Words>;
+
+const causes: Readonly<Record<string, Readonly<Record<string, Words>>>> = {
+  keyCompromised: keyWords,
+  doubt: doubtWords,
+  incident: incidentCauses,
+};
+
+const lookUp = <T>(table: Readonly<Record<string, T>> | undefined, key: string): T | undefined =>
+  table !== undefined && Object.hasOwn(table, key) ? table[key] : undefined;
+
+/** A kind that only a later program knows is shown by its code. */
+export const kindTitle = (kind: string, language: Language): string =>
+  lookUp<{ readonly title: Words }>(concerns, kind)?.title[language] ?? kind;
+
+/** Empty if the concern has no cause. A cause that only a later program knows is shown by its code. */
+export const causeTitle = (kind: string, cause: string, language: Language): string =>
+  lookUp(lookUp(causes, kind), cause)?.[language] ?? cause;
+
+/** For example "Key reported as stolen: key of a time-stamping unit". */
+export function concernTitle(
+  { kind, cause }: { readonly kind: string; readonly cause: string },
+  language: Language,
+): string {
+  const [title, why] = [kindTitle(kind, language), causeTitle(kind, cause, language)];
+  if (why === '') return title;
+  return language === 'ja' ? `${title}（${why}）` : `${title}: ${why.charAt(0).toLowerCase()}${why.slice(1)}`;
+}
