@@ -76,7 +76,7 @@ function build(release: Release, directory: string): void {
     const tsconfig = join(scratch, 'tsconfig.json');
     writeFileSync(
       tsconfig,
-      readFileSync(tsconfig, 'utf8').replace(/"include": .*/, '"include": ["cmd", "src"]'),
+      readFileSync(tsconfig, 'utf8').replace(/"include": \[.*]/, '"include": ["cmd", "src"]'),
     );
     const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
     execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck'], { stdio: 'inherit' });
