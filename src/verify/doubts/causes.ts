@@ -1,0 +1,235 @@
+/**
+ * Which record causes or changes which doubt. The state machine applies `doubtsAfter` to its own records, and whoever reads the log applies
+ * it to the same records, so both arrive at the same doubts. What it returns for a record of version 7 is therefore frozen with that version.
+ */
+
+import type { CborMap, CborValue } from '../../base/cbor.js';
+import { isMap, orNull, readMap } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { clamp, NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
+import { integerOf } from '../audit-records.js';
+import { readDoubt, type Amendment, type Doubt, type DoubtPeriod } from './doubt.js';
+import { MAX_DOUBTS } from './lists.js';
+
+/** The first state machine version that keeps doubts. */
+export const DOUBTS_VERSION = 7;
+
+/** A fault is noticed only some time after it began. With the slowest profile, two samples of the reference fit into this. */
+export const CLOCK_FAULT_PERIOD = 600n * NS_PER_S;
+/** Further faults of a node lengthen its last doubt, so that one stolen node cannot use up `MAX_DOUBTS`. */
+export const MAX_CLOCK_DOUBTS_EACH = 512;
+
+export interface KnownDoubts {
+  /** In the order of their ids. */
+  readonly doubts: readonly Doubt[];
+  /** Leaf index of the newest record up to which causes of doubt may be missing here; null if none is missing. */
+  readonly unknownUntil: number | null;
+}
+
+export const NO_DOUBTS: KnownDoubts = { doubts: [], unknownUntil: null };
+
+/** How a key was used where the state cannot tell: it knows units only by a hash, and forgets replaced issuing keys. */
+export interface KeyUses {
+  /** The devices that ever had a time-stamping unit with this key, sorted. */
+  readonly units: readonly string[];
+  /** The node whose issuing key it is or was. */
+  readonly node: string | null;
+  /** When the last of these uses ended; null if one lasts. */
+  readonly retired: TaiNs | null;
+}
+
+/** The doubts after one more record. Returns `known` itself if the record changes nothing. Never throws. */
+export function doubtsAfter(known: KnownDoubts, leaf: number, record: CborMap): KnownDoubts {
+  const time = instantIn(record, 'time') ?? taiNs(0n);
+  const head = { id: leaf, devices: [], node: null, key: null, reported: time, amendment: null };
+  switch (record.get('type')) {
+    case 'credential':
+      return afterCredential(known, leaf, record, head);
+    case 'keyCompromised':
+      if (record.get('unattributed') === true) return { ...known, unknownUntil: leaf };
+      return withDoubts(known, leaf, doubtsOfKey(leaf, record, usesIn(record)));
+    case 'clockTransition':
+      return isClockFault(record) ? afterClockFault(known, leaf, record, head) : known;
+    case 'recovery': {
+      const until = later(time, instantIn(record, 'at') ?? time);
+      return withDoubts(known, leaf, [{ ...head, cause: 'recovery', since: time, until, reported: until }]);
+    }
+    case 'doubtCorrected': {
+      const period = { since: instantIn(record, 'since'), until: instantIn(record, 'until') ?? time };
+      return amended(known, record.get('doubt'), { kind: 'corrected', time, leaf }, period);
+    }
+    case 'doubtWithdrawn':
+      return amended(known, record.get('doubt'), { kind: 'withdrawn', time, leaf }, null);
+    case 'doubtsEntered':
+      return afterEntering(known, leaf, record);
+    default:
+      return known;
+  }
+}
+
+type Head = Omit<Doubt, 'cause' | 'since' | 'until'>;
+
+// ---- keys ----------------------------------------------------------------------------------------------------------
+
+/** The key is refused from its report on, so that ends the period. A beginning after the report is taken as the report. */
+function keyPeriod(record: CborMap, reported: TaiNs): DoubtPeriod {
+  const since = instantIn(record, 'since');
+  return { since: since === null || since < reported ? since : reported, until: reported };
+}
+
+function afterCredential(known: KnownDoubts, leaf: number, record: CborMap, head: Head): KnownDoubts {
+  const [device, spki, first] = [record.get('device'), record.get('spki'), record.get('extends')];
+  if (record.get('change') !== 'compromised' || typeof device !== 'string' || !(spki instanceof Uint8Array))
+    return known;
+  // Each further device with the same key has a record that names the first.
+  const id = typeof first === 'number' ? first : leaf;
+  const period = keyPeriod(record, head.reported);
+  return withDoubts(known, leaf, [
+    { ...head, ...period, id, cause: 'deviceKey', devices: [device], key: sha256(spki) },
+  ]);
+}
+
+/** The doubts that a `keyCompromised` record causes. Those about devices' own keys come from their `credential` records. */
+export function doubtsOfKey(leaf: number, record: CborMap, uses: KeyUses | null): readonly Doubt[] {
+  const [spki, holder, reported] = [record.get('spki'), record.get('holder'), instantIn(record, 'time')];
+  if (!(spki instanceof Uint8Array) || reported === null) return [];
+  const { since } = keyPeriod(record, reported);
+  const signs = record.get('issuing') === true && typeof holder === 'string';
+  const retired = signs ? null : (uses?.retired ?? null);
+  const until = retired !== null && retired < reported ? retired : reported;
+  const common = { id: leaf, key: sha256(spki), since, reported, amendment: null };
+  const [node, units] = [signs ? holder : (uses?.node ?? null), uses?.units ?? []];
+  const doubts: Doubt[] = [];
+  // An issuing key that was stolen after it had been replaced cannot bring a certificate into the log.
+  if (node !== null && (since === null || since <= until))
+    doubts.push({ ...common, cause: 'nodeKey', devices: [], node, until });
+  if (units.length > 0)
+    doubts.push({
+      ...common,
+      cause: 'unitKey',
+      devices: units,
+      node: null,
+      until: later(until, since ?? until),
+    });
+  return doubts;
+}
+
+function usesIn(record: CborMap): KeyUses | null {
+  const uses = mapIn(record, 'uses');
+  if (uses === null) return null;
+  const [units, node] = [uses.get('units'), uses.get('node')];
+  return {
+    units: [...new Set(listOf(units).filter((device) => typeof device === 'string'))].sort(),
+    node: typeof node === 'string' ? node : null,
+    retired: instantIn(uses, 'retired'),
+  };
+}
+
+// ---- clocks --------------------------------------------------------------------------------------------------------
+
+const isServing = (state: CborValue | undefined): boolean => state === 'synchronised' || state === 'holdover';
+
+/**
+ * Whether a `clockTransition` record says that the clock may have been wrong while it served. A bound that grew too wide for lack of samples
+ * was true all along, and a suspended machine is noticed before it serves again: these cause no doubt.
+ */
+export function isClockFault(record: CborMap): boolean {
+  const [from, to, reason] = [record.get('from'), record.get('to'), record.get('reason')];
+  if (from === to || reason === 'suspended' || reason === 'machineDisrupted') return false;
+  if (reason === 'excessRate') return true;
+  if (reason === 'leapLearnt') return isServing(from);
+  // Without a reason, a clock that did not serve has started with the latch of an earlier fault.
+  return (to === 'disrupted' || to === 'quarantined') && (reason !== undefined || isServing(from));
+}
+
+function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head: Head): KnownDoubts {
+  const node = record.get('node');
+  if (typeof node !== 'string' || node === '') return known;
+  const period = faultPeriod(record, head.reported);
+  const own = known.doubts.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
+  const last = own.at(-1);
+  if (last !== undefined && last.amendment === null) {
+    // The same fault goes on: the node has certified nothing since it reported it.
+    if (!isServing(record.get('from')) && last.until >= period.since) return known;
+    if (own.length >= MAX_CLOCK_DOUBTS_EACH)
+      return last.until >= period.until ? known : replaced(known, last, { ...last, until: period.until });
+  }
+  return withDoubts(known, leaf, [{ ...head, ...period, cause: 'clockFault', node }]);
+}
+
+/** Certificates are dated by the faulty clock. So the period ends with its own reading, if that is ahead by a plausible amount. */
+function faultPeriod(record: CborMap, recorded: TaiNs): { readonly since: TaiNs; readonly until: TaiNs } {
+  const happened = instantIn(mapIn(record, 'happened'), 'earliest') ?? 0n;
+  // A node that never knew the time says zero.
+  const noticed = happened > 0n && happened < recorded + CLOCK_FAULT_PERIOD ? happened : recorded;
+  const reading = instantIn(mapIn(record, 'clock'), 'latest') ?? noticed;
+  return {
+    since: taiNs(noticed - CLOCK_FAULT_PERIOD),
+    until: taiNs(clamp<bigint>(reading, noticed, noticed + CLOCK_FAULT_PERIOD)),
+  };
+}
+
+// ---- orders about doubts -------------------------------------------------------------------------------------------
+
+function amended(
+  known: KnownDoubts,
+  id: CborValue | undefined,
+  amendment: Omit<Amendment, 'original'>,
+  period: DoubtPeriod | null,
+): KnownDoubts {
+  const amend = (doubt: Doubt): Doubt => {
+    const original = doubt.amendment?.original ?? { since: doubt.since, until: doubt.until };
+    return { ...doubt, ...period, amendment: { ...amendment, original } };
+  };
+  return { ...known, doubts: known.doubts.map((doubt) => (doubt.id === id ? amend(doubt) : doubt)) };
+}
+
+/** The doubts that a `doubtsEntered` record lists. */
+export const enteredIn = (record: CborMap): readonly Doubt[] =>
+  listOf(record.get('doubts')).flatMap((item) => orNull(() => readMap(item, 'doubt', readDoubt)) ?? []);
+
+function afterEntering(known: KnownDoubts, leaf: number, record: CborMap): KnownDoubts {
+  const next = withDoubts(known, leaf, enteredIn(record));
+  const logSize = record.get('logSize');
+  // The signers cannot have seen what was recorded after they read the log.
+  const isComplete = typeof logSize === 'number' && next.unknownUntil !== null && next.unknownUntil < logSize;
+  return isComplete ? { ...next, unknownUntil: null } : next;
+}
+
+// ---- the list ------------------------------------------------------------------------------------------------------
+
+/** One key can be that of a node and of a unit, and its report then causes two doubts with one id. */
+export const isSameDoubt = (a: Doubt, b: Doubt): boolean => a.id === b.id && a.cause === b.cause;
+
+/** A doubt that is known already only gains devices. One for which there is no room makes all findings "unknown". */
+export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Doubt[]): KnownDoubts {
+  return added.reduce((before: KnownDoubts, doubt): KnownDoubts => {
+    const same = before.doubts.find((other) => isSameDoubt(other, doubt));
+    if (same !== undefined) {
+      const devices = [...new Set([...same.devices, ...doubt.devices])].sort();
+      return devices.length === same.devices.length ? before : replaced(before, same, { ...same, devices });
+    }
+    if (before.doubts.length >= MAX_DOUBTS) return { ...before, unknownUntil: leaf };
+    return { ...before, doubts: [...before.doubts, doubt].sort((a, b) => a.id - b.id) };
+  }, known);
+}
+
+const replaced = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts => ({
+  ...known,
+  doubts: known.doubts.map((other) => (other === old ? doubt : other)),
+});
+
+const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
+
+export function instantIn(map: CborMap | null, key: string): TaiNs | null {
+  const value = integerOf(map?.get(key));
+  return value === null ? null : taiNs(value);
+}
+
+function mapIn(map: CborMap, key: string): CborMap | null {
+  const value = map.get(key);
+  return value !== undefined && isMap(value) ? value : null;
+}
+
+const listOf = (value: CborValue | undefined): readonly CborValue[] =>
+  Array.isArray(value) ? (value as readonly CborValue[]) : [];

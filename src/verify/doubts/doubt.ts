@@ -1,0 +1,160 @@
+/**
+ * A doubt: something that became known later and that evidence from a certain period can no longer be relied on for. `doubtsAbout` is
+ * the only place that decides whether a certificate or a moment is in doubt (docs/formats.md, "Doubts").
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { CborObject } from '../../base/cbor.js';
+import { asText, type CborReader } from '../../base/cbor-reader.js';
+import { taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
+
+/** The names are stored in records and files, so none is renamed or reused. Stops and entries of the register cause no doubt. */
+export const doubtCauses = [
+  /** The key with which a device signs its clock readings was reported as compromised. */
+  'deviceKey',
+  /** The key of a time-stamping unit was reported as compromised. */
+  'unitKey',
+  /** The key with which a node signs certificates was reported as compromised. */
+  'nodeKey',
+  /** A node reported that its own clock was faulty. */
+  'clockFault',
+  /** The cluster was recovered, and whatever it recorded after the last surviving record is lost. */
+  'recovery',
+] as const;
+export type DoubtCause = (typeof doubtCauses)[number];
+
+/** Both ends belong to the period. */
+export interface DoubtPeriod {
+  /** Null: nobody knows since when, so the period has no beginning. */
+  readonly since: TaiNs | null;
+  readonly until: TaiNs;
+}
+
+/** The last order that changed a doubt. */
+export interface Amendment {
+  readonly kind: 'corrected' | 'withdrawn';
+  readonly time: TaiNs;
+  /** Leaf index of the order's record, which holds its reason and signatures. */
+  readonly leaf: number;
+  /** The period as it was first reported. */
+  readonly original: DoubtPeriod;
+}
+
+export interface Doubt extends DoubtPeriod {
+  /** Leaf index of the record that caused it. Orders name a doubt by this number. */
+  readonly id: number;
+  readonly cause: DoubtCause;
+  /** For `deviceKey` and `unitKey`, the devices that used the key, sorted. Empty for the other causes, which concern every device. */
+  readonly devices: readonly string[];
+  /** For `nodeKey` and `clockFault`, the node whose certificates are in doubt. */
+  readonly node: string | null;
+  /** SHA-256 of the DER SubjectPublicKeyInfo of a compromised key. */
+  readonly key: Uint8Array | null;
+  /** Cluster time of the report. */
+  readonly reported: TaiNs;
+  /** Null while it stands as it was reported. */
+  readonly amendment: Amendment | null;
+}
+
+/** A certificate, a moment, or a moment with the certificates on which its answer rests. */
+export interface DoubtQuery {
+  readonly device: string;
+  /** For each certificate, the node that signed it and the time of its measurement. */
+  readonly certificates: readonly { readonly node: string; readonly measured: TaiInterval }[];
+  readonly moment?: TaiInterval | undefined;
+  /** If the moment is that of a time-stamp token: SHA-256 of the DER SubjectPublicKeyInfo that signed it. */
+  readonly tokenKey?: Uint8Array | undefined;
+}
+
+/** The doubts that are in force for a certificate or a moment. It is in doubt unless the result is empty. */
+export const doubtsAbout = (doubts: readonly Doubt[], query: DoubtQuery): readonly Doubt[] =>
+  doubts.filter((doubt) => !isWithdrawn(doubt) && applies(doubt, query));
+
+/** The doubts that applied as they were first reported, and that an order has since withdrawn or moved away. Show them to the reader. */
+export const liftedDoubtsAbout = (doubts: readonly Doubt[], query: DoubtQuery): readonly Doubt[] =>
+  doubts.filter(
+    (doubt) =>
+      doubt.amendment !== null &&
+      applies({ ...doubt, ...doubt.amendment.original }, query) &&
+      doubtsAbout([doubt], query).length === 0,
+  );
+
+export const isWithdrawn = ({ amendment }: Doubt): boolean => amendment?.kind === 'withdrawn';
+
+/** Whether a doubt can apply to evidence of this device. */
+export const concernsDevice = ({ devices }: Doubt, device: string): boolean =>
+  devices.length === 0 || devices.includes(device);
+
+function applies(doubt: Doubt, { device, certificates, moment, tokenKey }: DoubtQuery): boolean {
+  if (!concernsDevice(doubt, device)) return false;
+  const hasCertificate = certificates.some(
+    ({ node, measured }) => (doubt.node === null || doubt.node === node) && overlaps(doubt, measured),
+  );
+  switch (doubt.cause) {
+    case 'deviceKey':
+    case 'nodeKey':
+    case 'clockFault':
+      return hasCertificate;
+    case 'unitKey': {
+      // A unit's key takes no part in an audit, so the time of the token counts and not that of the audits around it.
+      if (moment === undefined) return hasCertificate;
+      // The report stops nobody from signing tokens with the key. For those the period never ends.
+      const isStolen = tokenKey !== undefined && doubt.key !== null && equalBytes(tokenKey, doubt.key);
+      return isStolen ? hasBegun(doubt, moment) : overlaps(doubt, moment);
+    }
+    case 'recovery':
+      return hasCertificate || (moment !== undefined && overlaps(doubt, moment));
+  }
+}
+
+const hasBegun = ({ since }: DoubtPeriod, { latest }: TaiInterval): boolean =>
+  since === null || since <= latest;
+
+const overlaps = (period: DoubtPeriod, time: TaiInterval): boolean =>
+  hasBegun(period, time) && time.earliest <= period.until;
+
+// ---- as CBOR: the same in the state, in orders and in the doubts file -----------------------------------------------
+
+/** Bounds what a reader accepts. A cluster has at most 4,096 devices, and a key may serve all of them. */
+const MAX_DEVICES_OF_DOUBT = 1 << 16;
+
+const periodBody = ({ since, until }: DoubtPeriod): CborObject => ({ since: since ?? undefined, until });
+
+export const doubtBody = (doubt: Doubt): CborObject => ({
+  id: doubt.id,
+  cause: doubt.cause,
+  devices: doubt.devices.length === 0 ? undefined : doubt.devices,
+  node: doubt.node ?? undefined,
+  key: doubt.key ?? undefined,
+  ...periodBody(doubt),
+  reported: doubt.reported,
+  amendment:
+    doubt.amendment === null
+      ? undefined
+      : { ...doubt.amendment, original: periodBody(doubt.amendment.original) },
+});
+
+const readPeriod = (reader: CborReader): DoubtPeriod => ({
+  since: reader.has('since') ? taiNs(reader.int64('since')) : null,
+  until: taiNs(reader.int64('until')),
+});
+
+/** An unknown cause or key is an error: a verifier that skipped it could say yes to what is in doubt. @throws CborError */
+export const readDoubt = (reader: CborReader): Doubt => ({
+  id: reader.uint('id'),
+  cause: reader.oneOf('cause', doubtCauses),
+  devices: reader.has('devices')
+    ? reader.array('devices', (value, path) => asText(value, { min: 1, max: 64 }, path), MAX_DEVICES_OF_DOUBT)
+    : [],
+  node: reader.optionalText('node', { min: 1, max: 64 }) ?? null,
+  key: reader.optionalBytes('key', { length: 32 }) ?? null,
+  ...readPeriod(reader),
+  reported: taiNs(reader.int64('reported')),
+  amendment:
+    reader.optionalMap('amendment', (amendment) => ({
+      kind: amendment.oneOf('kind', ['corrected', 'withdrawn']),
+      time: taiNs(amendment.int64('time')),
+      leaf: amendment.uint('leaf'),
+      original: amendment.map('original', readPeriod),
+    })) ?? null,
+});

@@ -1,0 +1,151 @@
+/**
+ * Derives the doubts from the records of a log of any state machine version. From version 7 on the state keeps them, and `recorded` is the
+ * same as that state. Earlier records have the same causes, but the state does not know them until an order enters them.
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { decodeRecoveryOrder } from '../recovery.js';
+import {
+  DOUBTS_VERSION,
+  doubtsAfter,
+  doubtsOfKey,
+  instantIn,
+  isSameDoubt,
+  NO_DOUBTS,
+  withDoubts,
+  type KnownDoubts,
+} from './causes.js';
+import type { Doubt } from './doubt.js';
+import { KeyHistory, type Issuer } from './key-history.js';
+
+/** `DoubtsInLog` ignores all other types, so a reader with an index need fetch only these. */
+export const doubtRecordTypes = [
+  'genesis',
+  'versionRaised',
+  'credential',
+  'keyCompromised',
+  'units',
+  'issuerRenewed',
+  'membershipOrder',
+  'clockTransition',
+  'recovery',
+  'doubtCorrected',
+  'doubtWithdrawn',
+  'doubtsEntered',
+] as const;
+
+const isRead = new Set<unknown>(doubtRecordTypes);
+
+export class DoubtsInLog {
+  /** Give it the bodies that `unreadUnits` names, or doubts about units are found only as far as the state has them. */
+  readonly keys: KeyHistory;
+  #keepsDoubts = false;
+  #recorded = NO_DOUBTS;
+  /** From records before version 7, except for the reports of keys. */
+  #earlier = NO_DOUBTS;
+  /** All `keyCompromised` records. What they cause depends on detached bodies, which may be given last. */
+  readonly #reports: (readonly [leaf: number, record: CborMap])[] = [];
+  /** Ids of recoveries before version 7 after which cluster time has not moved yet. */
+  #undated: readonly number[] = [];
+
+  /** @param first the members in the genesis; without them, an issuing key of theirs that is no longer in use is not recognised */
+  constructor(first: readonly Issuer[] = []) {
+    this.keys = new KeyHistory(first);
+  }
+
+  /** Takes the records in the order of the log. Never throws. */
+  inspect(leaf: number, record: CborMap): void {
+    const type = record.get('type');
+    if (!isRead.has(type)) return;
+    this.keys.inspect(leaf, record);
+    this.#dateRecoveries(instantIn(record, 'time') ?? taiNs(0n));
+    if (type === 'keyCompromised') this.#reports.push([leaf, record]);
+    if (this.#keepsDoubts) this.#recorded = doubtsAfter(this.#recorded, leaf, record);
+    else if (type === 'genesis' || type === 'versionRaised') this.#takeVersion(leaf, record);
+    else if (type === 'keyCompromised') this.#dateDeviceKey(record);
+    else if (type === 'recovery') this.#takeRecovery(leaf, record);
+    else this.#earlier = doubtsAfter(this.#earlier, leaf, record);
+  }
+
+  /** What the state holds; null before version 7. */
+  get recorded(): KnownDoubts | null {
+    return this.#keepsDoubts ? this.#recorded : null;
+  }
+
+  /** What the causes in the log give, before any order about doubts, as far as the state did not make them itself. */
+  derived(): readonly Doubt[] {
+    const ofKeys = this.#reports.flatMap(([leaf, record]) => {
+      const spki = record.get('spki');
+      return spki instanceof Uint8Array ? doubtsOfKey(leaf, record, this.keys.usesOf(spki, leaf)) : [];
+    });
+    return [...this.#earlier.doubts, ...ofKeys].sort((a, b) => a.id - b.id);
+  }
+
+  /** The doubts that the log shows and the state lacks, each with the devices that it lacks. */
+  missing(): readonly Doubt[] {
+    return this.derived().flatMap((doubt) => {
+      const known = this.#recorded.doubts.find((other) => isSameDoubt(other, doubt));
+      if (known === undefined) return [doubt];
+      const devices = doubt.devices.filter((device) => !known.devices.includes(device));
+      return devices.length === 0 ? [] : [{ ...doubt, devices }];
+    });
+  }
+
+  /** Everything that the log shows, in the order of the ids: the doubts of the state, and those that it lacks. */
+  doubts(): readonly Doubt[] {
+    return withDoubts(this.#recorded, 0, this.missing()).doubts;
+  }
+
+  /** The hashes of the detached bodies that `derived` needs and `keys.learnUnits` has not been given. */
+  unreadUnits(): readonly Uint8Array[] {
+    return this.keys.unreadUnits(this.#reports.at(-1)?.[0] ?? 0);
+  }
+
+  #takeVersion(leaf: number, record: CborMap): void {
+    const isGenesis = record.get('type') === 'genesis';
+    const version = record.get(isGenesis ? 'stateMachineVersion' : 'version');
+    this.#keepsDoubts = typeof version === 'number' && version >= DOUBTS_VERSION;
+    if (this.#keepsDoubts && !isGenesis) this.#recorded = { doubts: [], unknownUntil: leaf };
+  }
+
+  /** Before version 7 the record that refuses a device's key has no `since`. The report of the same key that follows it has. */
+  #dateDeviceKey(record: CborMap): void {
+    const [spki, since] = [record.get('spki'), instantIn(record, 'since')];
+    if (!(spki instanceof Uint8Array) || since === null) return;
+    const key = sha256(spki);
+    this.#changeEarlier((doubt) =>
+      doubt.key !== null && equalBytes(doubt.key, key)
+        ? { ...doubt, since: since < doubt.until ? since : doubt.until }
+        : doubt,
+    );
+  }
+
+  /**
+   * Before version 7 the record of a recovery has only the last surviving cluster time. The recovery was carried out before its order
+   * expired, and before the next record that has a later time.
+   */
+  #takeRecovery(leaf: number, record: CborMap): void {
+    const statement = record.get('statement');
+    const order = statement instanceof Uint8Array ? orNull(() => decodeRecoveryOrder(statement)) : null;
+    this.#earlier = doubtsAfter(this.#earlier, leaf, new Map([...record, ['at', order?.expires ?? 0]]));
+    this.#undated = [...this.#undated, leaf];
+  }
+
+  #dateRecoveries(time: TaiNs): void {
+    if (this.#undated.length === 0) return;
+    const isDue = ({ id, since }: Doubt): boolean => this.#undated.includes(id) && time > (since ?? 0n);
+    const due = this.#earlier.doubts.filter(isDue);
+    this.#changeEarlier((doubt) =>
+      due.includes(doubt) && time < doubt.until ? { ...doubt, until: time, reported: time } : doubt,
+    );
+    this.#undated = this.#undated.filter((id) => !due.some((doubt) => doubt.id === id));
+  }
+
+  #changeEarlier(change: (doubt: Doubt) => Doubt): void {
+    this.#earlier = { ...this.#earlier, doubts: this.#earlier.doubts.map(change) };
+  }
+}

@@ -1,0 +1,108 @@
+/** Who used which key according to the log: the issuing keys of nodes, and the keys of devices' time-stamping units. */
+
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { membershipOrders, type MembershipOrder } from '../membership-orders.js';
+import { decodeOrder } from '../orders.js';
+import { readUnitCertificate } from '../time-stamp-token.js';
+import { decodeUnits } from '../units.js';
+import { instantIn, type KeyUses } from './causes.js';
+
+export interface Issuer {
+  readonly id: string;
+  /** DER SubjectPublicKeyInfo. */
+  readonly issuingKey: Uint8Array;
+}
+
+/** What one holder had from a record on, until its next record replaced it. */
+interface Use<T> {
+  readonly holder: string;
+  readonly what: T;
+  readonly leaf: number;
+  ended: { readonly leaf: number; readonly time: TaiNs } | null;
+}
+
+export class KeyHistory {
+  readonly #issuers: Use<Uint8Array>[];
+  /** With the hash by which the record names the list of units. */
+  readonly #units: Use<Uint8Array>[] = [];
+  readonly #currentUnits = new Map<string, Use<Uint8Array>>();
+  /** The keys in each list of units, by the hexadecimal hash of the list. */
+  readonly #unitKeys = new Map<string, readonly Uint8Array[]>();
+
+  /** @param first the members in the genesis */
+  constructor(first: readonly Issuer[]) {
+    this.#issuers = first.map(({ id, issuingKey }) => ({
+      holder: id,
+      what: issuingKey,
+      leaf: 0,
+      ended: null,
+    }));
+  }
+
+  /** Records of other types than `units`, `issuerRenewed` and `membershipOrder` are ignored. */
+  inspect(leaf: number, record: CborMap): void {
+    const type = record.get('type');
+    const ended = { leaf, time: instantIn(record, 'time') ?? taiNs(0n) };
+    const [device, details] = [record.get('device'), record.get('details')];
+    if (type === 'units' && typeof device === 'string') {
+      const before = this.#currentUnits.get(device);
+      if (before !== undefined) before.ended ??= ended;
+      if (!(details instanceof Uint8Array)) return;
+      const use = { holder: device, what: details, leaf, ended: null };
+      this.#units.push(use);
+      this.#currentUnits.set(device, use);
+    }
+    const issuer =
+      type === 'issuerRenewed' ? renewedIn(record) : type === 'membershipOrder' ? addedIn(record) : null;
+    if (issuer === null) return;
+    for (const use of this.#issuers) if (use.holder === issuer.id) use.ended ??= ended;
+    this.#issuers.push({ holder: issuer.id, what: issuer.issuingKey, leaf, ended: null });
+  }
+
+  /** The hashes of the lists of units, recorded before this leaf, whose detached bodies `learnUnits` has not been given. */
+  unreadUnits(before = Infinity): readonly Uint8Array[] {
+    const unread = this.#units.filter(({ what, leaf }) => leaf < before && !this.#unitKeys.has(hexOf(what)));
+    return unread.map(({ what }) => what);
+  }
+
+  /** @param body the detached body with this hash; the caller has checked that */
+  learnUnits(hash: Uint8Array, body: Uint8Array): void {
+    const keys = (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki ?? []);
+    this.#unitKeys.set(hexOf(hash), keys);
+  }
+
+  /** How the key had been used before this leaf. */
+  usesOf(spki: Uint8Array, before = Infinity): KeyUses {
+    const isIt = (key: Uint8Array): boolean => equalBytes(key, spki);
+    const issuers = this.#issuers.filter(({ what, leaf }) => leaf < before && isIt(what));
+    const units = this.#units.filter(
+      ({ what, leaf }) => leaf < before && this.#unitKeys.get(hexOf(what))?.some(isIt) === true,
+    );
+    const ends = [...issuers, ...units].map(({ ended }) =>
+      ended !== null && ended.leaf < before ? ended.time : null,
+    );
+    const known = ends.filter((end) => end !== null);
+    return {
+      units: [...new Set(units.map(({ holder }) => holder))].sort(),
+      node: issuers.at(-1)?.holder ?? null,
+      retired:
+        known.length === 0 || known.length < ends.length ? null : known.reduce((a, b) => (a > b ? a : b)),
+    };
+  }
+}
+
+function renewedIn(record: CborMap): Issuer | null {
+  const [id, certificate] = [record.get('renewed'), record.get('certificate')];
+  const issuingKey = certificate instanceof Uint8Array ? readUnitCertificate(certificate)?.spki : undefined;
+  return typeof id === 'string' && issuingKey !== undefined ? { id, issuingKey } : null;
+}
+
+function addedIn(record: CborMap): Issuer | null {
+  const statement = record.get('statement');
+  if (!(statement instanceof Uint8Array)) return null;
+  const order = orNull(() => decodeOrder<MembershipOrder>(statement, Object.values(membershipOrders)).order);
+  return order !== null && 'member' in order ? order.member : null;
+}

@@ -1,0 +1,158 @@
+/**
+ * The tree of doubt lists. Leaf 0 lists the doubts that concern everybody, and each registered device has a leaf with its own doubts, also
+ * if it has none. A record of the log holds the root, so a list cannot be shortened or left out. Each list has a salt that only its reader
+ * gets, so the hashes in a proof say nothing about other devices, not even whether their lists have changed.
+ */
+
+import { bytesOf, concat } from '../../base/bytes.js';
+import { encode, type CborLimits } from '../../base/cbor.js';
+import { asText, decodeMap } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { integerOf, recordOf } from '../audit-records.js';
+import { HASH_BYTES, leafHash, nodeHash } from '../merkle.js';
+import type { ProvenLeaf } from '../receipt.js';
+import { doubtBody, readDoubt, type Doubt } from './doubt.js';
+
+/** Of one cluster, withdrawn ones included. */
+export const MAX_DOUBTS = 8_192;
+const SALT_BYTES = 16;
+const LIMITS: CborLimits = { maxBytes: 1 << 23, maxDepth: 6 };
+
+/** Everything from which the tree follows. It names all devices, so it is a detached body that only staff can read. */
+export interface DoubtLists {
+  /** 16 secret bytes, new for each tree. */
+  readonly seed: Uint8Array;
+  /** Ids of the registered devices, sorted. */
+  readonly devices: readonly string[];
+  readonly doubts: readonly Doubt[];
+}
+
+export const encodeDoubtLists = ({ seed, devices, doubts }: DoubtLists): Uint8Array =>
+  encode({ v: 1, seed, devices, doubts: doubts.map(doubtBody) });
+
+/** @throws CborError */
+export const decodeDoubtLists = (bytes: Uint8Array): DoubtLists =>
+  decodeMap(
+    bytes,
+    'doubtLists',
+    (reader) => {
+      reader.version(1);
+      return {
+        seed: reader.bytes('seed', { length: SALT_BYTES }),
+        devices: reader.array('devices', (value, path) => asText(value, { min: 1, max: 64 }, path), 1 << 16),
+        doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+      };
+    },
+    LIMITS,
+  );
+
+/** One leaf of the tree. */
+export interface DoubtList {
+  /** Null in the list that concerns everybody. */
+  readonly device: string | null;
+  readonly doubts: readonly Doubt[];
+}
+
+/** @throws CborError */
+export const decodeDoubtList = (bytes: Uint8Array): DoubtList =>
+  decodeMap(
+    bytes,
+    'doubtList',
+    (reader) => {
+      reader.bytes('salt', { length: SALT_BYTES });
+      return {
+        device: reader.optionalText('device', { min: 1, max: 64 }) ?? null,
+        doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+      };
+    },
+    LIMITS,
+  );
+
+/** The RFC 6962 tree over the lists. Building it takes three hashes for each device. */
+export class DoubtTree {
+  readonly #leaves: readonly Uint8Array[];
+  /** The hashes of the leaves first, the root last. */
+  readonly #levels: (readonly Uint8Array[])[] = [];
+  readonly #devices: readonly string[];
+
+  constructor({ seed, devices, doubts }: DoubtLists) {
+    const own = new Map<string | null, Doubt[]>([null, ...devices].map((device) => [device, []]));
+    for (const doubt of doubts) {
+      if (doubt.devices.length === 0) own.get(null)?.push(doubt);
+      // A key may have served devices of several subscribers, and none of them learns of the others.
+      for (const device of doubt.devices) own.get(device)?.push({ ...doubt, devices: [device] });
+    }
+    this.#devices = devices;
+    this.#leaves = Array.from(own, ([device, list]) =>
+      encode({
+        salt: sha256(concat([seed, bytesOf(device ?? '')])).subarray(0, SALT_BYTES),
+        device: device ?? undefined,
+        doubts: list.map(doubtBody),
+      }),
+    );
+    for (let level = this.#leaves.map(leafHash); ; level = parentsOf(level)) {
+      this.#levels.push(level);
+      if (level.length === 1) break;
+    }
+  }
+
+  get size(): number {
+    return this.#leaves.length;
+  }
+
+  get root(): Uint8Array {
+    return this.#levels.at(-1)?.[0] as Uint8Array;
+  }
+
+  /** The list that concerns everybody, with its proof. */
+  common(): ProvenLeaf {
+    return this.#proven(0);
+  }
+
+  /** Null if the device was not registered when the tree was made. */
+  of(device: string): ProvenLeaf | null {
+    const position = this.#devices.indexOf(device);
+    return position < 0 ? null : this.#proven(position + 1);
+  }
+
+  #proven(index: number): ProvenLeaf {
+    const path = this.#levels.flatMap((level, height) => level[(index >> height) ^ 1] ?? []);
+    return { leaf: this.#leaves[index] as Uint8Array, index, path };
+  }
+}
+
+/** A last node without a sibling moves up unchanged, which gives the tree of RFC 6962 §2.1. */
+function parentsOf(level: readonly Uint8Array[]): Uint8Array[] {
+  const parents: Uint8Array[] = [];
+  for (let i = 0; i < level.length; i += 2) {
+    const [left, right] = [level[i] as Uint8Array, level[i + 1]];
+    parents.push(right === undefined ? left : nodeHash(left, right));
+  }
+  return parents;
+}
+
+/** A record of type `doubtRoot`. */
+export interface DoubtRootRecord {
+  /** Cluster time at which these were all the doubts. */
+  readonly time: TaiNs;
+  readonly root: Uint8Array;
+  readonly size: number;
+  /** False while the log may hold causes of doubt that are not in the lists. */
+  readonly complete: boolean;
+  /** SHA-256(salt ‖ body) of the `DoubtLists`. */
+  readonly lists: Uint8Array;
+}
+
+/** Null for any other record. Never throws. */
+export function readDoubtRootRecord(leaf: Uint8Array): DoubtRootRecord | null {
+  const record = recordOf(leaf, 'doubtRoot');
+  if (record === null) return null;
+  const [root, size, complete, lists] = ['root', 'size', 'complete', 'lists'].map((key) => record.get(key));
+  const time = integerOf(record.get('time'));
+  if (time === null || typeof size !== 'number' || typeof complete !== 'boolean') return null;
+  return isHash(root) && isHash(lists) ? { time: taiNs(time), root, size, complete, lists } : null;
+}
+
+const isHash = (value: unknown): value is Uint8Array =>
+  value instanceof Uint8Array && value.length === HASH_BYTES;
