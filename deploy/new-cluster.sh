@@ -52,9 +52,8 @@ set -euo pipefail
 umask 077
 read -r first others <<<"$administrators"
 
-for name in ca ca2 keys $administrators; do
-  (set -o noclobber && head -c 32 /dev/urandom | base64 >"$name.pass")
-done
+new_passphrase() { (set -o noclobber && head -c 32 /dev/urandom | base64 >"$1"); }
+for name in ca ca2 $administrators; do new_passphrase "$name.pass"; done
 taactl ca init --out ca --name "$organization TAA root" --organization "$organization" --passphrase-file ca.pass
 taactl ca init --out ca2 --name "$organization TAA root 2" --organization "$organization" --passphrase-file ca2.pass --years 30
 cat ca/ca.crt ca2/ca.crt >roots.crt
@@ -63,7 +62,9 @@ issue() { taactl ca issue --authority ca --authority-passphrase-file ca.pass --c
 for site in $sites; do
   name=${site%=*}
   kind=full && [[ " $witnesses " == *" $name "* ]] && kind=witness
-  issue --role node --kind "$kind" --name "$name" --site "$name" --days 1095 --out "nodes/$name" --passphrase-file keys.pass
+  # Each site has its own, so that what is stolen at one site opens no keys of another.
+  new_passphrase "keys-$name.pass"
+  issue --role node --kind "$kind" --name "$name" --site "$name" --days 1095 --out "nodes/$name" --passphrase-file "keys-$name.pass"
 done
 for name in $administrators; do issue --role admin --name "$name" --out people --passphrase-file "$name.pass"; done
 
@@ -77,7 +78,8 @@ taactl ca genesis --cluster "$cluster" --members "${members[@]}" --policy policy
 for site in $sites; do
   name=${site%=*}
   configuration "$name" "${site#*=}" >"nodes/$name/taad.yaml"
-  cp genesis keys.pass "nodes/$name/"
+  cp genesis "nodes/$name/"
+  cp "keys-$name.pass" "nodes/$name/keys.pass"
   taad --check-config "nodes/$name/taad.yaml"
   tar -cf "$name.tar" -C "nodes/$name" taad.yaml genesis tls.crt keys keys.pass
 done

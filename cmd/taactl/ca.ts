@@ -26,8 +26,9 @@ async function protection(flag: string, file: string | undefined, lab: boolean):
   if (file === undefined) {
     throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may say --lab instead`);
   }
-  const { readPassphrase } = await import('../../src/operator/credentials.js');
-  return readPassphrase(file);
+  const { readNewPassphrase, readPassphrase } = await import('../../src/pki/key-store.js');
+  // The key of the authority exists already; every other passphrase here protects a new key.
+  return flag === '--authority-passphrase-file' ? readPassphrase(file) : readNewPassphrase(file);
 }
 
 const init = command(

@@ -5,6 +5,7 @@ import type { CborObject, CborValue } from '../base/cbor.js';
 import { readMap, type CborReader } from '../base/cbor-reader.js';
 import type { TaiNs } from '../time/types.js';
 import { asMap } from './image-reading.js';
+import { SAFEGUARDS_SINCE } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import { readInstant } from './testimony-values.js';
 import type { Turn } from './turn.js';
@@ -20,6 +21,8 @@ export interface BackupMade {
   readonly head: Uint8Array;
   /** It holds an encrypted copy of the node's keys. */
   readonly keys: boolean;
+  /** It lies on the volume of the node's data, and would be lost with it. Absent before version 7 of the state machine. */
+  readonly sharesVolume?: boolean | undefined;
 }
 
 /** The last one that a node put on record. */
@@ -32,22 +35,34 @@ export interface LastBackup extends Pick<BackupMade, 'size' | 'until'> {
 /** By node. */
 export type Backups = Map<string, LastBackup>;
 
-/** Of a testimony or a record. @throws CborError */
-export const readBackupMade = (reader: CborReader): BackupMade => ({
+/** Of a testimony or a record. @param version of the state machine @throws CborError */
+export const readBackupMade = (reader: CborReader, version = SAFEGUARDS_SINCE): BackupMade => ({
   size: reader.uint('size'),
   root: reader.bytes('root', { length: 32 }),
   until: readInstant(reader, 'until'),
   documents: reader.uint('documents'),
   head: reader.bytes('head', { length: 32 }),
   keys: reader.bool('keys'),
+  ...(version >= SAFEGUARDS_SINCE && reader.has('sharesVolume')
+    ? { sharesVolume: reader.bool('sharesVolume') }
+    : {}),
 });
 
 export function backupMade(turn: Turn, made: BackupMade): CommandOutcome {
-  const { size, root, until, documents, head, keys } = made;
+  const { size, root, until, documents, head, keys, sharesVolume } = made;
   if (size > turn.nextLeaf || until > turn.time) return refuse('MALFORMED', 'the backup is ahead of the log');
   const { backups } = turn.state;
   const keysCopied = keys || backups.get(turn.node)?.keysCopied === true;
-  const leaf = turn.record('backupMade', { size, root, until, documents, head, keys, keysCopied });
+  const leaf = turn.record('backupMade', {
+    size,
+    root,
+    until,
+    documents,
+    head,
+    keys,
+    keysCopied,
+    sharesVolume,
+  });
   backups.set(turn.node, { leaf, size, until, keysCopied });
   return accept(leaf);
 }

@@ -135,7 +135,9 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
         const kind = reader.oneOf('kind', version < 6 ? kindsOf5 : kinds);
         seen = { node, nonce, kind };
         const command =
-          kind === 'signed' ? readSigned(reader, version) : readTestimonyBody(kind, reader.value('body'));
+          kind === 'signed'
+            ? readSigned(reader, version)
+            : readTestimonyBody(kind, reader.value('body'), version);
         return { node, nonce, command, happened: readHappened(reader, kind), opened };
       },
       LIMITS,
@@ -159,8 +161,8 @@ function readHappened(reader: CborReader, kind: Command['kind']): Happened | und
   return happened;
 }
 
-const readTestimonyBody = (kind: Testimony['kind'], body: CborValue): Testimony =>
-  readMap(body, 'body', (reader) => readTestimony(kind, reader));
+const readTestimonyBody = (kind: Testimony['kind'], body: CborValue, version: number): Testimony =>
+  readMap(body, 'body', (reader) => readTestimony(kind, reader, version));
 
 function readSigned(reader: CborReader, version: number): OrderCommand {
   return {

@@ -11,10 +11,7 @@ import { readLength } from './testimony-values.js';
 
 export interface NodeReport {
   readonly program: { readonly version: string; readonly node: string; readonly openssl: string };
-  readonly files: InstalledFiles & {
-    /** When the digest last became another, and the leaf of the last report with the one before. Absent: it never did. */
-    readonly changed?: { readonly after: number; readonly at: PosixSeconds } | undefined;
-  };
+  readonly files: InstalledFiles & Tracked;
   readonly host: HostFacts;
   readonly listeners: readonly { readonly function: string; readonly address: string }[];
   readonly sources: readonly ReportedSource[];
@@ -32,6 +29,39 @@ export interface NodeReport {
   readonly otherClocks: readonly ComparedClock[];
   /** Absent while the register has no TAA policy. */
   readonly practice?: ExaminedPractice | undefined;
+  /** Absent before version 7 of the state machine. */
+  readonly safeguards?: Safeguards | undefined;
+}
+
+/** The first version of the state machine that records `safeguards`, and the volume of a backup. */
+export const SAFEGUARDS_SINCE = 7;
+
+export const mailProtections = ['unconfigured', 'tls', 'local', 'clear', 'credentialsInClear'] as const;
+
+/** How well the configuration of a node protects its secrets, which only that node can see. */
+export interface Safeguards {
+  /** Absent if the keys are not encrypted. */
+  readonly passphrase?:
+    | {
+        /** Its file is on the volume of the keys, so a copy of that volume holds both. */
+        readonly besideKeys: boolean;
+        /** It would be refused for a new key. */
+        readonly weak: boolean;
+      }
+    | undefined;
+  /** `digest` is the SHA-256 of the public key. */
+  readonly tlsKey: Tracked;
+  /** The connection to the mail server. `local`: without TLS or credentials, to a relay on this host. */
+  readonly mail: (typeof mailProtections)[number];
+  /** Where the TAA policy of `practice` is published. */
+  readonly policyUrl?: string | undefined;
+}
+
+/** Something whose changes the reports follow from one to the next. */
+export interface Tracked {
+  readonly digest: Uint8Array;
+  /** When the digest last became another, and the leaf of the last report with the one before. Absent: it never did. */
+  readonly changed?: { readonly after: number; readonly at: PosixSeconds } | undefined;
 }
 
 export const pageStates = ['registered', 'other', 'unreachable'] as const;
@@ -93,6 +123,8 @@ export interface ComparedClock {
 /** Items of a list, and UTF-16 code units of a text. What is more is cut off, so that a report is never lost for its length. */
 export const MAX_LISTED = 32;
 const MAX_TEXT = 100;
+/** A part of an address is of no use, so it has the limit that `taactl practice publish` sets. */
+const MAX_URL = 2_000;
 
 const clipped = (text: string): string => text.slice(0, MAX_TEXT).replace(/\p{Surrogate}/gu, '\ufffd');
 
@@ -108,28 +140,30 @@ function withinLimits(value: unknown): Plain {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withinLimits(item)]));
 }
 
-export const nodeReportBody = (report: NodeReport): RecordFields => withinLimits(report) as RecordFields;
+export function nodeReportBody({ safeguards, ...report }: NodeReport): RecordFields {
+  const body = withinLimits(report) as RecordFields;
+  if (safeguards === undefined) return body;
+  const policyUrl = safeguards.policyUrl?.slice(0, MAX_URL);
+  return { ...body, safeguards: { ...(withinLimits(safeguards) as RecordFields), policyUrl } };
+}
 
 const text = (reader: CborReader, key: string): string => reader.text(key, { max: MAX_TEXT });
 
 const texts = (reader: CborReader, key: string): readonly string[] =>
   reader.array(key, (value, path) => asText(value, { max: MAX_TEXT }, path), MAX_LISTED);
 
-/** Of a testimony or a record. @throws CborError */
-export const readNodeReport = (reader: CborReader): NodeReport => ({
+/**
+ * Of a testimony or a record.
+ * @param version of the state machine: an earlier one must refuse what a later one added
+ * @throws CborError
+ */
+export const readNodeReport = (reader: CborReader, version = SAFEGUARDS_SINCE): NodeReport => ({
   program: reader.map('program', (program) => ({
     version: text(program, 'version'),
     node: text(program, 'node'),
     openssl: text(program, 'openssl'),
   })),
-  files: reader.map('files', (files) => ({
-    count: files.uint('count'),
-    digest: files.bytes('digest', { length: 32 }),
-    changed: files.optionalMap('changed', (changed) => ({
-      after: changed.uint('after'),
-      at: changed.uint('at'),
-    })),
-  })),
+  files: reader.map('files', (files) => ({ count: files.uint('count'), ...readTracked(files) })),
   host: reader.map('host', readHost),
   listeners: reader.maps(
     'listeners',
@@ -152,6 +186,27 @@ export const readNodeReport = (reader: CborReader): NodeReport => ({
     outdated: texts(practice, 'outdated'),
     page: practice.oneOf('page', pageStates),
   })),
+  ...(version >= SAFEGUARDS_SINCE && reader.has('safeguards')
+    ? { safeguards: reader.map('safeguards', readSafeguards) }
+    : {}),
+});
+
+const readTracked = (tracked: CborReader): Tracked => ({
+  digest: tracked.bytes('digest', { length: 32 }),
+  changed: tracked.optionalMap('changed', (changed) => ({
+    after: changed.uint('after'),
+    at: changed.uint('at'),
+  })),
+});
+
+const readSafeguards = (safeguards: CborReader): Safeguards => ({
+  passphrase: safeguards.optionalMap('passphrase', (passphrase) => ({
+    besideKeys: passphrase.bool('besideKeys'),
+    weak: passphrase.bool('weak'),
+  })),
+  tlsKey: safeguards.map('tlsKey', readTracked),
+  mail: safeguards.oneOf('mail', mailProtections),
+  policyUrl: safeguards.optionalText('policyUrl', { max: MAX_URL }),
 });
 
 const readHost = (host: CborReader): HostFacts => ({

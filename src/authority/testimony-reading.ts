@@ -30,11 +30,15 @@ import { readDevice, readInstant, readLength, readMonth, readOffset } from './te
 
 const REASON = /^[A-Z][A-Z0-9_]{0,63}$/;
 
-/** @throws CborError */
-export const readTestimony = (kind: TestimonyKind, reader: CborReader): Testimony => readers[kind](reader);
+/** @param version of the state machine in force @throws CborError */
+export const readTestimony = (kind: TestimonyKind, reader: CborReader, version: number): Testimony =>
+  readers[kind](reader, version);
 
 const readers: {
-  readonly [Kind in TestimonyKind]: (reader: CborReader) => Extract<Testimony, { kind: Kind }>;
+  readonly [Kind in TestimonyKind]: (
+    reader: CborReader,
+    version: number,
+  ) => Extract<Testimony, { kind: Kind }>;
 } = {
   measure: (reader) => ({ kind: 'measure', facts: readFacts(reader) }),
   confirm: (reader) => ({
@@ -128,8 +132,8 @@ const readers: {
     ended: reader.optionalText('ended', { max: textLimits.detail }),
   }),
   nodeStopping: (reader) => ({ kind: 'nodeStopping', run: reader.bytes('run', { length: 16 }) }),
-  nodeReport: (reader) => ({ kind: 'nodeReport', report: readNodeReport(reader) }),
-  backupMade: (reader) => ({ kind: 'backupMade', ...readBackupMade(reader) }),
+  nodeReport: (reader, version) => ({ kind: 'nodeReport', report: readNodeReport(reader, version) }),
+  backupMade: (reader, version) => ({ kind: 'backupMade', ...readBackupMade(reader, version) }),
   keyDestroyed: (reader) => ({ kind: 'keyDestroyed', key: reader.bytes('key', { length: 32 }) }),
   diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
   forkEvidence: (reader) => ({

@@ -40,6 +40,7 @@ const madeIn = (bytes: Uint8Array): BackupMade | null =>
         documents: reader.uint('documents'),
         head: reader.bytes('head', { length: 32 }),
         keys: reader.bool('keys'),
+        ...(reader.has('sharesVolume') ? { sharesVolume: reader.bool('sharesVolume') } : {}),
       };
     }),
   );

@@ -9,9 +9,12 @@ import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LedgerError } from '../audit/errors.js';
 import type { TreeHead } from '../audit/types.js';
+import { SAFEGUARDS_SINCE } from '../authority/node-report.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { nodeVerifier, sha256 } from '../base/crypto.js';
 import type { PublishedState } from '../node/published-state.js';
+import { readPassphrase } from '../pki/key-store.js';
+import { weaknessOf } from '../pki/passphrase.js';
 import { LedgerDamagedError } from '../store/errors.js';
 import { asked, BackupWriter, RunningNode } from '../store/index.js';
 import { builtinLeapTable, taiFromDate } from '../time/leap-table.js';
@@ -63,6 +66,10 @@ export async function backUp(options: BackupOptions, tell: Telling): Promise<voi
   const { keysPassphraseFile, recordPatienceMs = RECORD_PATIENCE_MS } = options;
   // Before the hour that a first run may take.
   const keys = keysPassphraseFile === null ? null : encryptedKeys(config, keysPassphraseFile);
+  // Not refused: a nightly job that has always used this passphrase must go on making backups.
+  const weakness = keysPassphraseFile === null ? null : weaknessOf(readPassphrase(keysPassphraseFile));
+  if (weakness !== null)
+    tell.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
   const { dataDirectory } = config;
   const waiting = await RunningNode.reading(dataDirectory, (node) => {
     const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
@@ -118,6 +125,7 @@ async function run(parts: Run): Promise<string | null> {
     documents: documents.length,
     head: sha256(bytes),
     keys: withKeys.includes(nodeId),
+    sharesVolume: authority.stateMachineVersion() >= SAFEGUARDS_SINCE ? writer.sharesVolume : undefined,
   });
 }
 

@@ -4,16 +4,19 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import {
   readNodeReport,
+  SAFEGUARDS_SINCE,
   type ComparedClock,
-  type InstalledFiles,
   type NodeReport,
   type ReportedKey,
   type ReportedSource,
+  type Safeguards,
+  type Tracked,
 } from '../authority/node-report.js';
 import { MAX_LENGTH } from '../authority/testimony-values.js';
 import { allowList, allowListExceptions, tlsProfile } from '../base/allow-list.js';
 import { equalBytes } from '../base/bytes.js';
 import { CborReader } from '../base/cbor-reader.js';
+import { sha256 } from '../base/crypto.js';
 import { keyAlgorithm, parseCertificate } from '../base/x509.js';
 import { askServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../clock/index.js';
 import type { Notifier } from '../node/environment.js';
@@ -31,6 +34,7 @@ import type { NodeConfig } from './config.js';
 import { DailyTurn } from './daily-turn.js';
 import { operatorMessage } from './failure.js';
 import type { HostClockWatch } from './host-clock.js';
+import { mailProtection, passphraseProtection } from './monitors/safeguards.js';
 import type { NodeHistory } from './node-history.js';
 import type { Installation } from './node-report-worker.js';
 import type { PracticeWatch } from './practice-watch.js';
@@ -41,7 +45,7 @@ export interface Reporting {
   readonly clock: ClockService;
   readonly host: HostClockWatch;
   readonly history: NodeHistory;
-  readonly practice: Pick<PracticeWatch, 'examined'>;
+  readonly practice: Pick<PracticeWatch, 'examined' | 'url'>;
   readonly tls: () => TlsMaterial;
   readonly notifier: Notifier;
 }
@@ -75,19 +79,24 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
   if (node.host.offset() === null && process.uptime() < FOR_THE_CLOCK_S) return false;
   const last = await lastReport(node);
   const { files, host } = await installation(config, closed);
-  const now = Number(posixNsFromTai(taiNs(core.clusterTimeNow), node.clock.leapTable) / NS_PER_S);
+  const now = Math.max(
+    0,
+    Number(posixNsFromTai(taiNs(core.clusterTimeNow), node.clock.leapTable) / NS_PER_S),
+  );
   const gathered: NodeReport = {
     program: {
       version: core.options.version,
       node: process.versions.node,
       openssl: process.versions.openssl,
     },
-    files: filesSince(last, files, Math.max(0, now)),
+    files: trackedSince(last && { leaf: last.leaf, tracked: last.report.files }, files, now),
     host,
     ...configured(config),
     keys: keysOf(config, member, node.tls()),
     ...(await clocksOf(node)),
     practice: node.practice.examined,
+    safeguards:
+      core.authority.stateMachineVersion() < SAFEGUARDS_SINCE ? undefined : safeguardsOf(node, last, now),
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) => core.testimony.nodeReport(gathered, resolve));
@@ -97,7 +106,7 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
 
 interface Earlier {
   readonly leaf: number;
-  readonly files: NodeReport['files'];
+  readonly report: NodeReport;
 }
 
 /** From the log, not from the disk: whoever changes the files could change a note of them, too. @throws RpcError */
@@ -106,14 +115,29 @@ async function lastReport({ core, config, history }: Reporting): Promise<Earlier
   const [leaf] = (await history.records({ filter, start: 0, end: null, limit: 1, newest: true })).leaves;
   if (leaf === undefined) return null;
   const record = recordOf(await asked<Uint8Array>((done) => core.ledger.leaf(leaf, done)));
-  return { leaf, files: readNodeReport(new CborReader(record ?? new Map(), `leaf ${leaf}`)).files };
+  return { leaf, report: readNodeReport(new CborReader(record ?? new Map(), `leaf ${leaf}`)) };
 }
 
 /** Each report repeats the last change, so that the newest one is enough to ask whether it was approved. */
-export function filesSince(last: Earlier | null, files: InstalledFiles, now: number): NodeReport['files'] {
-  if (last === null) return files;
-  const isSame = equalBytes(last.files.digest, files.digest);
-  return { ...files, changed: isSame ? last.files.changed : { after: last.leaf, at: now } };
+export function trackedSince<T extends Tracked>(
+  last: { readonly leaf: number; readonly tracked: Tracked | undefined } | null,
+  present: T,
+  now: number,
+): T & Tracked {
+  if (last?.tracked === undefined) return present;
+  const isSame = equalBytes(last.tracked.digest, present.digest);
+  return { ...present, changed: isSame ? last.tracked.changed : { after: last.leaf, at: now } };
+}
+
+function safeguardsOf({ config, practice, tls }: Reporting, last: Earlier | null, now: number): Safeguards {
+  const [certificate = new Uint8Array(0)] = tls().chain;
+  const before = last && { leaf: last.leaf, tracked: last.report.safeguards?.tlsKey };
+  return {
+    passphrase: passphraseProtection(config.keys),
+    tlsKey: trackedSince(before, { digest: sha256(parseCertificate(certificate).spki) }, now),
+    mail: mailProtection(config.notices.smtp),
+    policyUrl: practice.url,
+  };
 }
 
 async function installation({ listen }: NodeConfig, signal: AbortSignal): Promise<Installation> {

@@ -71,6 +71,11 @@ export class PracticeWatch {
     return this.#examined;
   }
 
+  /** The address of the page of the version that was examined. */
+  get url(): string | undefined {
+    return this.#examined && this.#registered?.found?.version.url;
+  }
+
   close(): void {
     this.#closed.abort();
     clearTimeout(this.#timer);

@@ -13,6 +13,7 @@ import type { RegisterDoor } from '../rpc/doors.js';
 import { asked } from '../store/index.js';
 import { durNs, NS_PER_S } from '../time/types.js';
 import { RpcError } from '../wire/rpc-error.js';
+import { DocumentSizes } from './monitors/document-sizes.js';
 
 /** How long the last piece of a document waits for the other nodes; the caller asks again. */
 const UNTIL_TAKEN = durNs(3n * NS_PER_S);
@@ -27,9 +28,11 @@ const NO_TEXTS: EntryTexts = { title: '', people: '', note: '', files: [] };
 export class ServedRegister implements RegisterDoor {
   readonly #core: NodeCore;
   readonly #texts = new Map<string, EntryTexts>();
+  readonly #sizes: DocumentSizes;
 
   constructor(core: NodeCore) {
     this.#core = core;
+    this.#sizes = new DocumentSizes(core.options.environment.documents);
   }
 
   async entries({ withoutTexts = false, start = 0, count = Infinity } = {}): ReturnType<
@@ -40,7 +43,8 @@ export class ServedRegister implements RegisterDoor {
     return Promise.all(
       wanted.map(async (entry) => {
         const texts = entry.texts === null || withoutTexts ? NO_TEXTS : await this.#textsOf(entry.texts);
-        return messageOf(entry, texts, erased);
+        const sizes = await Promise.all(entry.documents.map((hash) => this.#sizes.of(hash)));
+        return messageOf(entry, texts, erased, sizes);
       }),
     );
   }
@@ -164,6 +168,7 @@ function messageOf(
   entry: Entry,
   texts: EntryTexts | null,
   erased: RegisterState['erased'],
+  sizes: readonly number[],
 ): Awaited<ReturnType<RegisterDoor['entries']>>[number] {
   const { title, people, note, files } = texts ?? NO_TEXTS;
   return {
@@ -182,6 +187,7 @@ function messageOf(
       hash,
       name: files[n] ?? '',
       erased: erased.has(hexOf(hash)),
+      size: String(sizes[n] ?? 0),
     })),
     texts: entry.texts ?? new Uint8Array(0),
     textsMissing: texts === null,

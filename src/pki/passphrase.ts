@@ -27,6 +27,25 @@ export function passphraseSpellings(passphrase: Uint8Array): readonly Uint8Array
   return all.filter((each, i) => all.findIndex((other) => Buffer.compare(each, other) === 0) === i);
 }
 
+/** NIST SP 800-63B asks this length of a password that is the only factor, as it is for whoever has copied a key file. */
+const MIN_CHARACTERS = 15;
+const MIN_DIFFERENT = 6;
+
+/**
+ * Why a passphrase is too weak to protect a new key, or null. A test can find only what is plainly weak: passing it does not show that
+ * a passphrase is hard to guess.
+ */
+export function weaknessOf(passphrase: Uint8Array): string | null {
+  const typed = typedPassphrase(passphrase);
+  const text = (textIn(typed)?.normalize('NFC') ?? Buffer.from(typed).toString('latin1')).trim();
+  const characters = Array.from(text);
+  if (characters.length < MIN_CHARACTERS) return `it has fewer than ${MIN_CHARACTERS} characters`;
+  if (new Set(characters).size < MIN_DIFFERENT)
+    return `it has fewer than ${MIN_DIFFERENT} different characters`;
+  // A text occurs inside its own doubling exactly if it is a shorter text repeated.
+  return (text + text).indexOf(text, 1) < text.length ? 'it repeats a shorter text' : null;
+}
+
 /** Null for bytes that are no UTF-8. */
 export function textIn(bytes: Uint8Array): string | null {
   try {

@@ -3,6 +3,7 @@
 import test from 'ava';
 import { MAX_LISTED, readNodeReport, type NodeReport } from '../../src/authority/node-report.js';
 import { CborReader } from '../../src/base/cbor-reader.js';
+import { taiNs } from '../../src/time/types.js';
 import { Cluster } from './cluster.js';
 import { raised } from './people-story.js';
 import { sampleNodeReport } from './sample-node-report.js';
@@ -31,4 +32,33 @@ test('a daily report with too much in it is cut, not lost', (t) => {
 test('a cluster at version 5 knows no daily report', (t) => {
   const { accepted, reason } = new Cluster().propose('n1', { kind: 'nodeReport', report: sample });
   t.deepEqual([accepted, reason], [false, 'MALFORMED']);
+});
+
+const safeguards = {
+  passphrase: { besideKeys: true, weak: false },
+  tlsKey: { digest: new Uint8Array(32), changed: { after: 3, at: 4 } },
+  mail: 'tls',
+  policyUrl: `https://taa.example.jp/${'x'.repeat(300)}`,
+} as const;
+
+test('from version 7 on a daily report states its safeguards, with the whole address of the policy', (t) => {
+  const [record] = raised(7).propose('n1', { kind: 'nodeReport', report: { ...sample, safeguards } }).records;
+  t.deepEqual(readNodeReport(new CborReader(record ?? new Map(), 'record')).safeguards, safeguards);
+});
+
+test('version 6 refuses safeguards and the volume of a backup, as its released program does', (t) => {
+  const hash = new Uint8Array(32);
+  const backup = { size: 1, root: hash, head: hash, documents: 0, until: taiNs(1n), keys: false };
+  const commands = [
+    { kind: 'nodeReport', report: { ...sample, safeguards } },
+    { kind: 'backupMade', ...backup, sharesVolume: true },
+  ] as const;
+  const acceptedBy = (version: number) => commands.map((one) => raised(version).propose('n1', one).accepted);
+  t.deepEqual(
+    [acceptedBy(6), acceptedBy(7)],
+    [
+      [false, false],
+      [true, true],
+    ],
+  );
 });

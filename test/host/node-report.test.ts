@@ -9,7 +9,7 @@ import { hexOf } from '../../src/base/bytes.js';
 import { askServerClock } from '../../src/clock/index.js';
 import { hostFacts } from '../../src/host/host-facts.js';
 import { installedFiles } from '../../src/host/installed-files.js';
-import { filesSince } from '../../src/host/node-report.js';
+import { trackedSince } from '../../src/host/node-report.js';
 import { startReferenceServer } from '../../src/lab/reference-server.js';
 
 function folderWith(t: ExecutionContext, files: Readonly<Record<string, string>>): string {
@@ -43,9 +43,9 @@ test('the digest of the installed files is that of sha256sum, without tools for 
 test('a changed file of a needed package is told in every later report', (t) => {
   const before = installedFiles(folderWith(t, release));
   const after = installedFiles(folderWith(t, { ...release, 'node_modules/@s/b/index.js': 'c()' }));
-  t.is(filesSince({ leaf: 4, files: filesSince(null, before, 100) }, before, 200).changed, undefined);
-  const files = filesSince({ leaf: 9, files: before }, after, 300);
-  t.deepEqual(filesSince({ leaf: 20, files }, after, 400).changed, { after: 9, at: 300 });
+  t.is(trackedSince({ leaf: 4, tracked: trackedSince(null, before, 100) }, before, 200).changed, undefined);
+  const files = trackedSince({ leaf: 9, tracked: before }, after, 300);
+  t.deepEqual(trackedSince({ leaf: 20, tracked: files }, after, 400).changed, { after: 9, at: 300 });
 });
 
 test('packages, confinement and open ports of a host are read from its files', (t) => {

@@ -63,7 +63,7 @@ export class TwoSubscribers extends AuditedDevice {
     const { responseSerialize, responseDeserialize } = serviceDefinition('taa.v1.AdminService').ListEntries;
     const [blank] = responseDeserialize(responseSerialize({ entries: [{}] })).entries;
     if (blank !== undefined)
-      this.entries.push({ ...blank, ...fields, documents: [{ hash, name, erased: false }] });
+      this.entries.push({ ...blank, ...fields, documents: [{ hash, name, erased: false, size: '0' }] });
     return hash;
   }
 

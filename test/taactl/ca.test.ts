@@ -18,6 +18,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { checkConfiguration } from '../../src/host/check.js';
 import { readCredentials } from '../../src/operator/credentials.js';
+import { initAuthority } from '../../src/operator/issuing.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { findPackageRoot } from '../../src/files/package-root.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
@@ -52,6 +53,45 @@ test.serial('deploy/new-cluster.sh makes a genesis that a node accepts', (t) => 
   t.not(runInShell(script, directory).code, 0, 'a second run changes nothing');
 });
 
+test.serial('each site gets a passphrase of its own', (t) => {
+  const passphrases = ['tokyo', 'osaka', 'fukuoka'].map((site) =>
+    readFileSync(file('nodes', site, 'keys.pass'), 'utf8'),
+  );
+  t.is(new Set(passphrases).size, 3);
+});
+
+test.serial('a weak passphrase is refused for a new key, and still opens an existing one', async (t) => {
+  const weak = { a: /fewer than 15/, aaaaaaaaaaaaaaab: /different characters/, passwordpassword: /repeats/ };
+  for (const [passphrase, why] of Object.entries(weak)) {
+    writeFileSync(file('weak.pass'), `${passphrase}\n`, { mode: 0o600 });
+    const { code, err } = await taactl([
+      'ca',
+      'init',
+      '--out',
+      file('weak'),
+      '--name',
+      'x',
+      '--passphrase-file',
+      file('weak.pass'),
+    ]);
+    t.not(code, 0);
+    t.regex(err, why);
+  }
+  // A program of an earlier release made such keys.
+  initAuthority({
+    directory: file('weak'),
+    commonName: 'x',
+    organization: null,
+    years: 20,
+    passphrase: Buffer.from('passwordpassword'),
+  });
+  const issued = await taactl([
+    ...issueUnder('weak', '--role', 'client', '--name', 'x', '--out', file('weak-issued')),
+    ...['--passphrase-file', file('yamada.pass')],
+  ]);
+  t.is(issued.code, 0, issued.err);
+});
+
 test.serial('private keys are encrypted and readable by their owner only', (t) => {
   t.is(statSync(file('tokyo.tar')).mode & 0o777, 0o600, 'the archive of a site holds keys and passphrase');
   for (const key of [
@@ -72,7 +112,7 @@ test('English and Japanese documents hold the same commands', (t) => {
   }
 });
 
-const issueUnder = (root: 'ca' | 'ca2', ...args: string[]): string[] => [
+const issueUnder = (root: string, ...args: string[]): string[] => [
   ...['ca', 'issue', '--authority', file(root), '--authority-passphrase-file', file(`${root}.pass`)],
   ...['--cluster', 'taa.example.jp', ...args],
 ];
@@ -391,7 +431,7 @@ test.serial(
     t.false(made('ca', 'ca.key'));
     mkdirSync(node);
     symlinkSync('nowhere', join(node, 'member.yaml'));
-    const passphrase = ['--passphrase-file', file('keys.pass')];
+    const passphrase = ['--passphrase-file', file('keys-tokyo.pass')];
     const sapporo = ['--role', 'node', '--name', 'sapporo', '--site', 'sapporo', ...passphrase];
     t.is((await taactl(issue(...sapporo, '--out', node))).code, 1);
     t.false(made('node', 'keys'));
@@ -424,7 +464,7 @@ if (!hasOpenssl) console.log('skipped: a PKCS#12 file is taken over (package ope
   const imported = (p12: string, passphrase = 'p12.pass'): Promise<Ran> =>
     taactl([
       ...['ca', 'import', p12, '--import-passphrase-file', file(passphrase)],
-      ...['--out', file('imported'), '--passphrase-file', file('keys.pass')],
+      ...['--out', file('imported'), '--passphrase-file', file('keys-tokyo.pass')],
     ]);
 
   const person = exported('yamada', file('people', 'yamada'), 'yamada.pass');
@@ -437,20 +477,27 @@ if (!hasOpenssl) console.log('skipped: a PKCS#12 file is taken over (package ope
     ca: file('ca', 'ca.crt'),
     cert: file('imported', 'yamada.crt'),
     key: file('imported', 'yamada.key'),
-    passphraseFile: file('keys.pass'),
+    passphraseFile: file('keys-tokyo.pass'),
   });
   t.true(isKeyEncrypted);
   t.is(identity.name, 'yamada');
   t.regex((await imported(person)).err, /exists and is not overwritten/);
-  const wrong = await imported(person, 'keys.pass');
+  const wrong = await imported(person, 'keys-tokyo.pass');
   t.true(isOneSentence(wrong.err), wrong.err);
   t.regex(wrong.err, /PKCS12_UNREADABLE.*passphrase is wrong/);
 
   t.is((await imported(exported('root', file('ca', 'ca'), 'ca.pass'))).code, 0);
   const issued = await taactl([
-    ...['ca', 'issue', '--authority', file('imported'), '--authority-passphrase-file', file('keys.pass')],
+    ...[
+      'ca',
+      'issue',
+      '--authority',
+      file('imported'),
+      '--authority-passphrase-file',
+      file('keys-tokyo.pass'),
+    ],
     ...['--cluster', 'taa.example.jp', '--role', 'auditor', '--name', 'sato', '--out', file('people')],
-    ...['--passphrase-file', file('keys.pass')],
+    ...['--passphrase-file', file('keys-tokyo.pass')],
   ]);
   t.is(issued.code, 0, issued.err);
 });

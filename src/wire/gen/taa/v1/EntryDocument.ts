@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/register.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface EntryDocument {
   /**
@@ -14,6 +15,10 @@ export interface EntryDocument {
    * The document was erased.
    */
   'erased'?: (boolean);
+  /**
+   * Unit: bytes. 0 if the called node does not have it.
+   */
+  'size'?: (number | string | Long);
 }
 
 export interface EntryDocument__Output {
@@ -29,4 +34,8 @@ export interface EntryDocument__Output {
    * The document was erased.
    */
   'erased': (boolean);
+  /**
+   * Unit: bytes. 0 if the called node does not have it.
+   */
+  'size': (string);
 }

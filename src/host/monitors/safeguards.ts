@@ -1,0 +1,32 @@
+/** How well the configuration of this node protects its secrets, for its daily report. */
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Safeguards } from '../../authority/node-report.js';
+import { isLoopback } from '../../compliance/core/addresses.js';
+import { readPassphrase } from '../../pki/key-store.js';
+import { weaknessOf } from '../../pki/passphrase.js';
+import type { NodeConfig } from '../config.js';
+import type { SmtpConfig } from '../notice-config.js';
+
+/** Symbolic links are followed: what counts is the volume on which the secret lies. */
+export function passphraseProtection({
+  directory,
+  passphraseFile,
+}: Pick<NodeConfig['keys'], 'directory' | 'passphraseFile'>): Safeguards['passphrase'] {
+  if (passphraseFile === null) return undefined;
+  const file = statSync(passphraseFile, { throwIfNoEntry: false });
+  // The medium with the passphrase may be taken away after the start.
+  if (file === undefined) return { besideKeys: false, weak: false };
+  return {
+    besideKeys: file.dev === statSync(join(directory, 'log.key')).dev,
+    weak: weaknessOf(readPassphrase(passphraseFile)) !== null,
+  };
+}
+
+export function mailProtection(smtp: SmtpConfig | null): Safeguards['mail'] {
+  if (smtp === null) return 'unconfigured';
+  if (smtp.tls !== 'none') return 'tls';
+  if (smtp.accountFile !== null) return 'credentialsInClear';
+  return isLoopback(smtp.server.host) ? 'local' : 'clear';
+}
