@@ -51,7 +51,7 @@ test('with every document and nothing else, what only a running service can show
   );
 });
 
-test('every red finding has a remedy, and taactl knows each command of one', async (t) => {
+test('every red finding has a remedy, and taactl knows each command of one', async async (t) => {
   const [born, old, later] = [new Story(), new Story(5), new Story()];
   later.cluster.device('tsa');
   for (const kind of entryKindNames) later.open(kind, { sites, subscribers: ['all'] });
@@ -72,12 +72,7 @@ test('every red finding has a remedy, and taactl knows each command of one', asy
   const lines = new Set(findings.flatMap(({ remedy }) => remedy).filter((line) => line.startsWith('taactl')));
   const commands = commandsIn(`\`\`\`sh\n${[...lines].join('\n')}\n\`\`\``);
   t.true(commands.length > 60);
-  t.deepEqual(
-    commands.flatMap((command) =>
-      refusalOf(command) === null ? [] : [`${command.text}: ${refusalOf(command)}`],
-    ),
-    [],
-  );
+  for (const command of commands) t.is(await refusalOf(command), null, command.text);
 });
 
 test('the paper of a building is green at its site, then amber, then red, with a word to the person responsible', async (t) => {

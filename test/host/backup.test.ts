@@ -29,11 +29,11 @@ import { recoveryOutline } from '../../src/host/recover.js';
 import type { CommandResult } from '../../src/node/proposals.js';
 import { openKeyDirectory, readPassphrase } from '../../src/pki/key-store.js';
 import { decodeHead, encodeHead, type BackupHead } from '../../src/store/backup-head.js';
-import { asked, engineLoads, requireRecovered } from '../../src/store/index.js';
+import { asked, requireRecovered } from '../../src/store/index.js';
 import { logIndex } from '../../src/raft/types.js';
 import { taiNs } from '../../src/time/types.js';
 import { until } from '../cluster/until.js';
-import { noRocksdb } from '../store/harness.js';
+import { diskEngines, noRocksdb, temporaryDirectory } from '../store/harness.js';
 import { backupStage } from './backup-stage.js';
 
 type Stage = Awaited<ReturnType<typeof backupStage>>;
@@ -71,7 +71,7 @@ async function requireIntact(t: ExecutionContext, { audit }: Stage, path?: strin
 }
 
 for (const engine of ['leveldb', 'rocksdb'] as const) {
-  const loads = await engineLoads(engine);
+  const loads = diskEngines.includes(engine);
   for (const version of [5, 6]) {
     const title = `${engine}, version ${version}: a backup and what is restored from it verify, also of a trimmed log`;
     (loads ? test.serial : test.serial.skip)(loads ? title : `${title}${noRocksdb}`, async (t) => {
@@ -418,15 +418,17 @@ test.serial(
   },
 );
 
-test.serial('a volume that fills: the last backup stays whole, and with room the run goes on', async (t) => {
+const mountSmall = (path: string): boolean =>
+  spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', path]).status === 0;
+const probe = temporaryDirectory();
+const onVolume =
+  mountSmall(probe) && spawnSync('umount', [probe]).status === 0 ? test.serial : test.serial.skip;
+
+onVolume('a volume that fills: the last backup stays whole, and with room the run goes on', async (t) => {
   const stage = await backedUp(t);
   const volume = stage.at('volume');
   mkdirSync(volume);
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', volume], { encoding: 'utf8' });
-  if (mounted.status !== 0) {
-    t.pass(`no small volume: ${mounted.stderr}`);
-    return;
-  }
+  t.true(mountSmall(volume));
   t.teardown(() => void spawnSync('umount', ['-l', volume]));
   const to = join(volume, 'taa');
   cpSync(stage.to, to, { recursive: true });

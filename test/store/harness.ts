@@ -1,5 +1,6 @@
 /** What the tests of this room share: temporary directories, the loadable engines, doors as promises, entries. */
 
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +8,7 @@ import type { LogBatch, LogImage, RaftLogStore } from '../../src/raft/storage.js
 import { logIndex, term, type Entry, type EntryKind, type HardState } from '../../src/raft/types.js';
 import { openDataDirectory, type DataDirectory } from '../../src/store/data-directory.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { engineLoads, type DiskEngine } from '../../src/store/engine.js';
+import type { DiskEngine } from '../../src/store/engine.js';
 
 const made: string[] = [];
 process.on('exit', () => {
@@ -21,10 +22,15 @@ export function temporaryDirectory(): string {
   return path;
 }
 
+/** Asked in a child process, because tests must be declared synchronously and the product's answer is a promise. */
+function rocksdbLoads(): boolean {
+  const module = new URL('../../src/store/engine.js', import.meta.url).href;
+  const probe = `import('${module}').then(async ({ engineLoads }) => process.exit((await engineLoads('rocksdb')) ? 0 : 1))`;
+  return spawnSync(process.execPath, ['-e', probe]).status === 0;
+}
+
 /** The engines whose binding loads under this Node; at least LevelDB. */
-export const diskEngines: readonly DiskEngine[] = (await engineLoads('rocksdb'))
-  ? ['rocksdb', 'leveldb']
-  : ['leveldb'];
+export const diskEngines: readonly DiskEngine[] = rocksdbLoads() ? ['rocksdb', 'leveldb'] : ['leveldb'];
 
 export const hasRocksdb = diskEngines.includes('rocksdb');
 /** For the title of a test that is skipped without it. */

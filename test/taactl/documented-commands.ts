@@ -7,8 +7,6 @@ import { loadCommands } from '../../cmd/taactl/commands.js';
 import { commandTree } from '../../cmd/taactl/program.js';
 import { commandLine } from '../../cmd/taactl/words.js';
 
-const commands = await loadCommands();
-
 export interface DocumentedCommand {
   readonly text: string;
   readonly args: readonly string[];
@@ -47,15 +45,16 @@ function wordsOf(line: string): readonly string[] {
 class Understood extends Error {}
 
 /** Why the program would not take this command line, or null. Nothing is run. */
-export function refusalOf({ args, isWhole }: DocumentedCommand): string | null {
-  const complaint = parse(args);
+export async function refusalOf({ args, isWhole }: DocumentedCommand): Promise<string | null> {
+  const complaint = await parse(args);
   if (complaint === null || isWhole) return complaint;
   const completed = completedBy(args, complaint);
   if (completed === null) return complaint;
   return completed === args ? null : refusalOf({ text: '', args: completed, isWhole });
 }
 
-function parse(args: readonly string[]): string | null {
+async function parse(args: readonly string[]): Promise<string | null> {
+  const commands = await loadCommands();
   const stream = { write: () => undefined };
   const session = {
     ...{ stdout: stream, stderr: stream, environment: {}, exitCode: 0 },

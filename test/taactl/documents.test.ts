@@ -17,17 +17,18 @@ const documents = [
 ];
 const read = (name: string): string => readFileSync(join(root, name), 'utf8');
 
-test('every taactl command in the documents exists, with its options', (t) => {
+test('every taactl command in the documents exists, with its options', async (t) => {
   const commands = documents.flatMap((name) => commandsIn(read(name)).map((command) => ({ name, command })));
   t.true(commands.length > 100);
-  const refused = commands.flatMap(({ name, command }) => {
-    const why = refusalOf(command);
-    return why === null ? [] : [`${name}: ${command.text}: ${why}`];
-  });
+  const refused: string[] = [];
+  for (const { name, command } of commands) {
+    const why = await refusalOf(command);
+    if (why !== null) refused.push(`${name}: ${command.text}: ${why}`);
+  }
   t.deepEqual(refused, []);
 });
 
-test('a documented command that does not exist is found', (t) => {
+test('a documented command that does not exist is found', async (t) => {
   const found = commandsIn(
     [
       'Compare `taactl audit search`, `taactl audit\nget LEAF` and `taactl node list --colour`; see `taactl clock release`.',
@@ -39,7 +40,9 @@ test('a documented command that does not exist is found', (t) => {
     ].join('\n'),
   );
   t.deepEqual(
-    found.map((command) => [command.args.join(' '), refusalOf(command) === null]),
+    await Promise.all(
+      found.map(async (command) => [command.args.join(' '), (await refusalOf(command)) === null]),
+    ),
     [
       ['node add nodes/nagoya/member.yaml', false],
       ['node remove fukuoka --reason the site; closes', true],

@@ -16,7 +16,7 @@ import {
   temporaryDirectory,
 } from '../store/harness.js';
 import { logIndex } from '../../src/raft/types.js';
-import { asOrdinary, giveAway, hasOrdinary } from './ordinary-account.js';
+import { asOrdinary, giveAway, ordinaryTest } from './ordinary-account.js';
 import { taactl } from './run.js';
 
 const engine = diskEngines[0] as (typeof diskEngines)[number];
@@ -172,33 +172,32 @@ test('a destroyed ledger was called intact: lost databases, lost and changed tab
   }
 });
 
-test('a ledger that this account may not read was called damaged, with the advice to move it away', async (t) => {
-  if (!hasOrdinary()) {
-    t.pass('skipped: the program is closed to other accounts');
-    return;
-  }
-  const whole = await buildWithLedger();
-  const tree = ['ledger', 'tree'];
-  for (const closed of [['ledger'], tree, [...tree, basename(tablesIn(join(whole, ...tree))[0] ?? '')]]) {
-    const path = temporaryDirectory();
-    cpSync(whole, path, { recursive: true });
-    giveAway(path);
-    const part = join(path, ...closed);
-    const { mode } = statSync(part);
-    chmodSync(part, 0);
-    const inspected = asOrdinary('node', 'inspect', '--dir', path);
-    const read = asOrdinary('audit', 'tail', '--data-dir', path);
-    const verified = asOrdinary('audit', 'verify', '--data-dir', path);
-    chmodSync(part, mode);
-    for (const { code, err } of [inspected, read]) {
-      t.is(code, 2, err);
-      t.regex(err, /DIRECTORY_UNUSABLE: .*sudo|DIRECTORY_UNUSABLE: .*belongs to/);
+ordinaryTest(
+  'a ledger that this account may not read was called damaged, with the advice to move it away',
+  async (t) => {
+    const whole = await buildWithLedger();
+    const tree = ['ledger', 'tree'];
+    for (const closed of [['ledger'], tree, [...tree, basename(tablesIn(join(whole, ...tree))[0] ?? '')]]) {
+      const path = temporaryDirectory();
+      cpSync(whole, path, { recursive: true });
+      giveAway(path);
+      const part = join(path, ...closed);
+      const { mode } = statSync(part);
+      chmodSync(part, 0);
+      const inspected = asOrdinary('node', 'inspect', '--dir', path);
+      const read = asOrdinary('audit', 'tail', '--data-dir', path);
+      const verified = asOrdinary('audit', 'verify', '--data-dir', path);
+      chmodSync(part, mode);
+      for (const { code, err } of [inspected, read]) {
+        t.is(code, 2, err);
+        t.regex(err, /DIRECTORY_UNUSABLE: .*sudo|DIRECTORY_UNUSABLE: .*belongs to/);
+      }
+      t.is(verified.code, 6, verified.out);
+      t.regex(verified.out, /^verdict +could not be checked: no record could be looked at$/m);
+      t.regex(verified.out, new RegExp(`^DIRECTORY_UNUSABLE .*this account may not read ${part}`, 'm'));
     }
-    t.is(verified.code, 6, verified.out);
-    t.regex(verified.out, /^verdict +could not be checked: no record could be looked at$/m);
-    t.regex(verified.out, new RegExp(`^DIRECTORY_UNUSABLE .*this account may not read ${part}`, 'm'));
-  }
-});
+  },
+);
 
 test('the directory of a node that runs is shown with the remark that it does', async (t) => {
   const path = await buildWithLedger();

@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
 import type { Ran } from './run.js';
 
 const program = join(import.meta.dirname, '..', '..', 'cmd', 'taactl.js');
@@ -22,8 +23,11 @@ export function asOrdinary(...args: readonly string[]): Ran {
   };
 }
 
-/** False where this copy of the program lies in a directory that is closed to others. */
-export const hasOrdinary = (): boolean => asOrdinary('--version').code === 0;
+/** Declares a test that needs such an account. It is skipped where the program lies in a directory that is closed to others. */
+export function ordinaryTest(title: string, body: (t: ExecutionContext) => Promise<void>): void {
+  if (asOrdinary('--version').code === 0) test(title, body);
+  else test.skip(`${title} (this clone is closed to other accounts)`, body);
+}
 
 /** It is the account's from now on, as a copy that somebody made for an auditor. */
 export function giveAway(path: string): void {
