@@ -51,7 +51,7 @@ test('with every document and nothing else, what only a running service can show
   );
 });
 
-test('every red finding has a remedy, and taactl knows each command of one', async async (t) => {
+test('every red finding has a remedy, and taactl knows each command of one', async (t) => {
   const [born, old, later] = [new Story(), new Story(5), new Story()];
   later.cluster.device('tsa');
   for (const kind of entryKindNames) later.open(kind, { sites, subscribers: ['all'] });
