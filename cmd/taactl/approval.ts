@@ -14,7 +14,7 @@ import type { Proposal } from './proposal.js';
 import { print, withConnection, type Connected } from './settings.js';
 import { renderFields, renderTable } from './table.js';
 import { approvalOf, endingOf, seen, textOf } from './votes.js';
-import { missingOf } from './waiting.js';
+import { missingOf, waitsUntilText } from './waiting.js';
 
 const order = {
   type: 'number',
@@ -46,7 +46,7 @@ const list = command(
             { title: 'by', value: (row) => row.signer },
             { title: 'approved by', value: (row) => row.approvedBy.join(', ') || '-' },
             { title: 'needs', value: (row) => String(row.signatures), right: true },
-            { title: 'waits until (UTC)', value: (row) => utc(taiNs(BigInt(row.until))) },
+            { title: 'waits until (UTC)', value: (row) => waitsUntilText(BigInt(row.until)) },
           ],
           orders,
         ),
@@ -79,22 +79,43 @@ const show = command(
         until: String(until),
         statement: Object.fromEntries(found.statement),
         attached: Object.fromEntries(found.attached),
+        refusal: waiting === undefined ? null : found.refusal,
         changes: found.changes.map((change) => ({ ...change })),
       };
+      const deadline = await noticeDeadlineOf(connected, found.proposal);
       print(session, flags, document, () =>
-        renderFields([...textOf(found), ...nextOf(waiting, found.proposal)]),
+        renderFields([...textOf(found), ...nextOf(waiting, found.proposal, found.refusal, deadline)]),
       );
     }),
 );
 
-const nextOf = (waiting: WaitingOrder__Output | undefined, { leaf, sha256 }: Proposal): Fields =>
+/** The last moment at which subscribers still get the notice that the policy promises; null if the order needs no notice. */
+async function noticeDeadlineOf({ connection }: Connected, { order }: Proposal): Promise<bigint | null> {
+  if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
+    return null;
+  const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
+  return order.from - BigInt(order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
+}
+
+const deadlineField = (waitsUntil: bigint, noticeDeadline: bigint | null): Fields[number] =>
+  noticeDeadline !== null && noticeDeadline < waitsUntil
+    ? ['approve by', `${utc(taiNs(noticeDeadline))}; after that, subscribers would get too short a notice`]
+    : ['waits until', waitsUntilText(waitsUntil)];
+
+const nextOf = (
+  waiting: WaitingOrder__Output | undefined,
+  { leaf, sha256 }: Proposal,
+  refusal: string | null,
+  noticeDeadline: bigint | null,
+): Fields =>
   waiting === undefined
     ? [['waits', 'no longer: it took effect, was ended, or its time has passed']]
     : [
         ['waits for', `${missingOf(waiting)} more of ${waiting.signatures} signatures`],
         ['approved by', waiting.approvedBy.join(', ') || '-'],
         ['who can approve', waiting.approvers.join(', ') || 'nobody now'],
-        ['waits until', utc(taiNs(BigInt(waiting.untilTaiNs)))],
+        deadlineField(BigInt(waiting.untilTaiNs), noticeDeadline),
+        ...(refusal === null ? [] : [['WOULD BE REFUSED', refusal] as const]),
         ['to approve', `taactl approval approve ${leaf} --sha256 ${sha256}`],
       ];
 

@@ -25,7 +25,7 @@ import { lacksOf, lastDay, standingOf } from '../../src/register/standing.js';
 import { sourceAt } from './compliance-source.js';
 import { drillDaysAt, entriesIn, today } from './register-entries.js';
 import type { Connected, Session } from './settings.js';
-import { approvalOf, endingOf, seen } from './votes.js';
+import { approvalOf, endingOf, seen, withoutExpiry } from './votes.js';
 import { missingOf } from './waiting.js';
 
 /** Nothing that a page does asks one node alone. */
@@ -140,11 +140,16 @@ export const registerPage: ConsolePage = {
   routes: [
     answering(api.waitingOrders, (_asked, reach) => waitingAt(reach)),
     answering(api.seenOrder, async (asked, reach) => {
-      const { proposal, statement, attached, changes } = await seen(
+      const { proposal, statement, attached, changes, refusal } = await seen(
         connectedBy(reach),
         asked.number('order'),
       );
-      return { sha256: proposal.sha256, fields: [...statement, ...attached], changes };
+      return {
+        sha256: proposal.sha256,
+        fields: [...withoutExpiry(statement), ...attached],
+        changes,
+        refusal,
+      };
     }),
     answering(api.openEntries, (_asked, reach) => entriesAt(reach)),
     answering(api.criteria, (_asked, reach) => criteriaAt(reach)),

@@ -1,10 +1,11 @@
-/** `--dry-run`: what an order says and what it would change, from what the nodes tell. Nothing is signed. */
+/** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
 
 import { signaturesNeeded } from '../../src/authority/approvals.js';
 import { mayOrder, questionOf, statementOf, type Order } from '../../src/authority/orders/index.js';
 import type { Details } from '../../src/operator/ordering.js';
 import { taiNs } from '../../src/time/types.js';
 import { approvalsOf, peopleOf } from './approvers.js';
+import { checkOrder, requireAccepted } from './dry-run-check.js';
 import { changesOf } from './order-changes.js';
 import { fileFields, statementFields, type Fields } from './order-text.js';
 import { CliError, exitCodes } from './outcome.js';
@@ -18,9 +19,11 @@ export interface Planned {
   readonly says?: Fields;
 }
 
-const NOT_GIVEN = 'nothing was signed or sent; the cluster checks an order again when it is given';
+const CHECKED = 'nothing was signed or changed; the cluster checks the order again when it is given';
+const UNCHECKED =
+  'nothing was signed or changed; the node runs an older program that cannot check orders, so the cluster may still refuse this one';
 
-/** @throws CliError denied if the role may not give one of them */
+/** @throws CliError denied if the role may not give one of them; RpcError COMMAND_REFUSED if the cluster would refuse the first */
 export async function printPlanned(
   flags: GlobalFlags,
   session: Session,
@@ -28,6 +31,11 @@ export async function printPlanned(
   planned: readonly Planned[],
 ): Promise<void> {
   const seen = await Promise.all(planned.map((each) => foreseen(connected, each)));
+  // Later orders may depend on the effect of the first, so only the first can be checked against the present state.
+  const [first] = planned;
+  const check =
+    first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
+  requireAccepted(check);
   const orders = seen.map(({ command, statement, attached, changes, signatures }) => ({
     command,
     statement: Object.fromEntries(statement),
@@ -35,7 +43,7 @@ export async function printPlanned(
     changes: changes.map((change) => ({ ...change })),
     signatures,
   }));
-  print(session, flags, { dryRun: true, orders }, () => {
+  print(session, flags, { dryRun: true, checked: check !== null, orders }, () => {
     const texts = seen.map(({ statement, attached, changes, says, signatures }) =>
       renderFields([
         ...statement,
@@ -45,7 +53,7 @@ export async function printPlanned(
         ['takes effect', signatures === 1 ? 'with your signature alone' : `with ${signatures} signatures`],
       ]),
     );
-    return [...texts, `dry run: ${NOT_GIVEN}\n`].join('\n');
+    return [...texts, `dry run: ${check === null ? UNCHECKED : CHECKED}\n`].join('\n');
   });
 }
 

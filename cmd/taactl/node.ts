@@ -8,7 +8,7 @@ import type { Member } from '../../src/verify/membership.js';
 import { awaitedAttestation } from './attestation.js';
 import { inspectCommand } from './node-inspect.js';
 import { listCommand } from './node-list.js';
-import { rehearse, submitOrder } from './orders.js';
+import { checkBeforeProposing, rehearse, submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { isAddress, print, withConnection, type GlobalFlags, type Session } from './settings.js';
 import { bestView, leads, statusOfAll, unseenLeader, type StatusAnswer } from './status.js';
@@ -146,6 +146,7 @@ async function submit(
     const act = await actOf(connection.cluster);
     await lookAhead(connection, session, act, flags.force);
     if (flags.dryRun === true) return rehearse(flags, session, connected, [{ order: act }]);
+    await checkBeforeProposing(connection, session, act);
     const { signAndSubmit } = await import('../../src/operator/ordering.js');
     const committed = await signAndSubmit(connection, credentials.person, act);
     const waiting = waitingIn(committed, session);

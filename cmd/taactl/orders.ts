@@ -4,6 +4,7 @@ import type { Order } from '../../src/authority/orders/index.js';
 import type { Details } from '../../src/operator/ordering.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { deviceNamed, isDeviceId } from './devices.js';
+import type * as Checks from './dry-run-check.js';
 import type { printPlanned } from './dry-run.js';
 import { CliError, exitCodes } from './outcome.js';
 import { print, withConnection, type Connected, type GlobalFlags, type Session } from './settings.js';
@@ -36,6 +37,7 @@ export async function submitOrder(
     const body = typeof details === 'function' ? details() : details;
     if (flags.dryRun === true)
       return rehearse(flags, session, connected, [{ order, details: body, says: said }]);
+    await checkBeforeProposing(connection, session, order, body);
     const { signAndSubmit } = await import('../../src/operator/ordering.js');
     const committed = await signAndSubmit(connection, credentials.person, order, body);
     const waiting = waitingIn(committed, session);
@@ -67,6 +69,10 @@ export async function submitOrder(
 /** In the place of signing, under --dry-run. */
 export const rehearse: typeof printPlanned = async (...given) =>
   (await import('./dry-run.js')).printPlanned(...given);
+
+/** Loaded on demand, like the signing itself, so that commands that only read start fast. */
+export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (...given) =>
+  (await import('./dry-run-check.js')).checkBeforeProposing(...given);
 
 /** The same order with the id of the device, which the person may have named otherwise. */
 async function onDevice(connected: Connected, order: Order): Promise<Order> {

@@ -1,6 +1,8 @@
 /** What somebody sees of a waiting order, and what they sign to approve or end it: the same in a terminal and in the console. */
 
 import type { Order } from '../../src/authority/orders/index.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
+import { checkStatement, refusalText } from './dry-run-check.js';
 import { changesOf, type Change } from './order-changes.js';
 import { consequencesOf } from './order-checks.js';
 import { fileFields, statementFields, type Fields } from './order-text.js';
@@ -15,6 +17,8 @@ interface Seen {
   readonly changes: readonly Change[];
   readonly file: Uint8Array | null;
   readonly attached: Fields;
+  /** Why the cluster would refuse it if it were approved now; null if it would not, or if the node cannot tell. */
+  readonly refusal: string | null;
 }
 
 export async function seen({ connection }: Connected, number: number): Promise<Seen> {
@@ -26,6 +30,7 @@ export async function seen({ connection }: Connected, number: number): Promise<S
     statement: statementFields(proposal.statement),
     changes: await changesOf(connection, proposal.order),
     file,
+    refusal: refusalText(await checkStatement(connection, proposal.statement)),
     attached: isMissing
       ? [['attached file', 'no node shows it; ask whoever gave the order']]
       : file === null
@@ -34,9 +39,12 @@ export async function seen({ connection }: Connected, number: number): Promise<S
   };
 }
 
+/** `expires` only limited the submission of the order. Beside the time until which it waits, it would read as a second deadline. */
+export const withoutExpiry = (statement: Fields): Fields => statement.filter(([name]) => name !== 'expires');
+
 export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields => [
   ['given by', `${proposal.signer}, with the key SHA-256 ${proposal.signerKey}`],
-  ...statement,
+  ...withoutExpiry(statement),
   ...attached,
   ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
 ];
@@ -59,7 +67,7 @@ interface Vote {
 
 const digestOf = ({ sha256 }: Proposal): Uint8Array => new Uint8Array(Buffer.from(sha256, 'hex'));
 
-/** @throws CliError if it is another order than was seen, or one that would stop certificates */
+/** @throws CliError if it is another order than was seen, or one that would stop certificates; RpcError in a dry run that would be refused */
 export async function approvalOf(
   connected: Connected,
   session: Session,
@@ -69,6 +77,8 @@ export async function approvalOf(
   const found = await seen(connected, wanted.order);
   const { proposal, file } = found;
   requireSeen(proposal, wanted.sha256);
+  if (found.refusal !== null && connected.connection.isReadOnly)
+    throw new RpcError('COMMAND_REFUSED', found.refusal);
   const consequences = await consequencesOf(connected, session, proposal.order, file, wanted.force);
   return {
     order: { command: 'approveOrder', waiting: digestOf(proposal) },

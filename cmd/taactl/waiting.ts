@@ -16,6 +16,15 @@ export interface Waiting {
 export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
   Math.max(0, signatures - 1 - approvedBy.length);
 
+/** Unit: TAI ns. No deadline of a cluster that knew the time lies in 1970. */
+const END_OF_1970 = 365n * 86_400_000_000_000n;
+
+/** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */
+export const waitsUntilText = (until: bigint): string =>
+  until < END_OF_1970
+    ? 'the first clock synchronises; then it lapses, and must be given again'
+    : utc(taiNs(until));
+
 /** Null if the order took effect. Sets the exit code if it waits. */
 export function waitingIn({ waiting }: Committed, session: Session): Waiting | null {
   if (waiting === null) return null;
@@ -28,7 +37,7 @@ export function waitingIn({ waiting }: Committed, session: Session): Waiting | n
     fields: [
       ['waits for', `${missing} more ${signatures}: taactl approval show ${leafIndex}`],
       ['who can approve', approvers.join(', ') || 'nobody now'],
-      ['waits until', utc(taiNs(BigInt(untilTaiNs)))],
+      ['waits until', waitsUntilText(BigInt(untilTaiNs))],
     ],
   };
 }

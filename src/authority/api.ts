@@ -4,6 +4,7 @@ import type { DetachedBody, LeafIndex } from '../audit/types.js';
 import type { LastBackup } from './backups.js';
 import type { OrderCommand } from './commands.js';
 import type { Interruption } from './service.js';
+import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
 import type { ClockReleased } from './state.js';
 import type { NoticeKind } from './notice-kinds.js';
 import type { Language } from './subscriber-details.js';
@@ -217,6 +218,8 @@ export interface Authority {
   waitingOrders(): readonly WaitingView[];
   /** What still waits after this statement was accepted: its order, or the one that it approves. Null: that took effect. */
   waitingAfter(statement: Uint8Array): WaitingView | null;
+  /** Whether this order would be refused now. Changes nothing. */
+  checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
   isSpent(spki: Uint8Array): boolean;
   /** SHA-256 of the spent keys, hexadecimal, of which this node has not said yet that it destroyed them. */

@@ -45,6 +45,7 @@ import { newerVersion } from './errors.js';
 import { followInterruptions, nextInterruption } from './service.js';
 import { findAudit, isOnRecord, pendingOf, policyFor, putOnRecord, type State } from './state.js';
 import { newestNotices, textKey } from './outbox.js';
+import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-run.js';
 import { mailboxOf } from './subscribers.js';
 import { RecordTooLong, Turn, type AuthorityDeps } from './turn.js';
 import { waitingAfter, waitingIn } from './waiting-view.js';
@@ -324,6 +325,10 @@ class StateMachine implements Authority {
 
   waitingAfter(statement: Uint8Array): WaitingView | null {
     return waitingAfter(this.#state, statement);
+  }
+
+  checkOrder(order: UnsignedOrder): OrderCheck {
+    return checkOrder(this.#state, this.#genesis, this.#deps, order);
   }
 
   isSpent(spki: Uint8Array): boolean {

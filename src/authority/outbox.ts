@@ -28,6 +28,9 @@ export interface Notice {
   readonly until: TaiNs;
 }
 
+/** The cluster time of its record. */
+export const noticeTime = ({ until }: Notice): TaiNs => taiNs(until - OWED_FOR);
+
 export interface Outbox {
   /** In the order of their leaves. */
   readonly notices: Notice[];

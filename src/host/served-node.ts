@@ -213,6 +213,7 @@ export class ServedNode {
             lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
             lastResults: lastResultsOf(core.authority, device),
           })),
+      checkOrder: (order) => core.authority.checkOrder(order),
       policy: () => core.authority.policy(),
       people: () => core.authority.people(),
       waitingOrders: () => core.authority.waitingOrders(),

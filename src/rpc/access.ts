@@ -66,6 +66,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/GetStatus': people,
     // What counts is the signature in the command: its submitter needs no permission for what it does.
     '/taa.v1.AdminService/SubmitCommand': people,
+    '/taa.v1.AdminService/CheckOrder': people,
     '/taa.v1.AdminService/ListClients': people,
     '/taa.v1.AdminService/GetPolicy': people,
     '/taa.v1.AdminService/ListPeople': people,

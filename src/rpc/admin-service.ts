@@ -1,7 +1,6 @@
 /** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
 
 import type { MethodDefinition } from '@grpc/proto-loader';
-import { taiNs } from '../time/types.js';
 import type { FindEntriesRequest__Output } from '../wire/gen/taa/v1/FindEntriesRequest.js';
 import type { ListAuditsRequest } from '../wire/gen/taa/v1/ListAuditsRequest.js';
 import type { ListAuditsRequest__Output } from '../wire/gen/taa/v1/ListAuditsRequest.js';
@@ -13,6 +12,8 @@ import { DEFAULT_REPORT_DAY, noticePeriods } from '../authority/policy.js';
 import type { Interruption } from '../authority/service.js';
 import type { WaitingView } from '../authority/api.js';
 import type { Approval, ClusterPolicy } from '../authority/model.js';
+import { noticeTime } from '../authority/outbox.js';
+import { taiNs } from '../time/types.js';
 import { auditPolicyToProto, verdicts } from '../wire/common-mapping.js';
 import { bytesOf, countOf, instantOf, textOf } from '../wire/fields.js';
 import type { AdminServiceDefinition } from '../wire/gen/taa/v1/AdminService.js';
@@ -58,6 +59,17 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       };
     },
 
+    CheckOrder: (request, caller) => {
+      const { stateMachineVersion, clusterTimeTaiNs } = admin.status();
+      const { refusal, needsApproval } = admin.checkOrder({
+        statement: bytesOf('statement', request.statement, 1, commandLimits.statement),
+        body: bytesOf('body', request.body, 0, maxBodyOf(stateMachineVersion)),
+        signer: caller.name,
+        time: taiNs(BigInt(clusterTimeTaiNs)),
+      });
+      return { refusal: refusal?.reason ?? '', detail: refusal?.detail ?? '', needsApproval };
+    },
+
     ListClients: (request) => {
       const device = textOf('device', request.device, 128);
       const views = admin.clients(device === '' ? null : device);
@@ -90,9 +102,11 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       const subscriber = textOf('subscriber', request.subscriber, 64);
       const count = Math.min(1_000, Math.max(1, request.count));
       return {
-        notices: admin
-          .notices(subscriber === '' ? null : subscriber, count)
-          .map(({ leaf, subscribers }) => ({ notice: leaf, subscribers: [...(subscribers ?? [])] })),
+        notices: admin.notices(subscriber === '' ? null : subscriber, count).map((each) => ({
+          notice: each.leaf,
+          subscribers: [...(each.subscribers ?? [])],
+          timeTaiNs: String(noticeTime(each)),
+        })),
       };
     },
 
@@ -218,6 +232,7 @@ export function clientToProto({ device, connected, lastAudit, lastResults, polic
     ...(lastAudit === null
       ? {}
       : {
+          lastAuditTaiNs: String(lastAudit.deadline - lastAudit.policy.voidAfter),
           lastVerdict: verdicts.proto(lastAudit.judgement.verdict),
           lastLowNs: lastAudit.judgement.low.toString(),
           lastHighNs: lastAudit.judgement.high.toString(),

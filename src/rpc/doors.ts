@@ -135,6 +135,7 @@ export interface AdminDoor {
     /** The order that still needs signatures; null if it took effect. */
     waiting: ReturnType<Authority['waitingAfter']>;
   }>;
+  checkOrder: Authority['checkOrder'];
   clients(device: string | null): readonly ClientView[];
   policy(): ClusterPolicy;
   people(): People;

@@ -3,6 +3,7 @@
  * operators does not reach subscribers by itself.
  */
 
+import { noticeTime } from '../authority/outbox.js';
 import { EVERYBODY } from '../register/entry.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { recordOf } from '../verify/audit-records.js';
@@ -54,9 +55,10 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
       requireSelf(request.subscriber, asker);
       const notices = admin.notices(asker.subscriber, Math.min(1_000, Math.max(1, request.count)));
       return {
-        notices: notices.map(({ leaf, subscribers }) => ({
-          notice: leaf,
-          subscribers: subscribers === null ? [] : [asker.subscriber],
+        notices: notices.map((each) => ({
+          notice: each.leaf,
+          subscribers: each.subscribers === null ? [] : [asker.subscriber],
+          timeTaiNs: String(noticeTime(each)),
         })),
       };
     }),

@@ -182,6 +182,30 @@ test.serial(
   },
 );
 
+test.serial('a suspension with too short a notice is refused to its author, also in a dry run', async (t) => {
+  const asAdmin = commandLine(cluster);
+  const suspend = (days: number, ...more: readonly string[]) => {
+    const from = new Date(Date.now() + days * 86_400_000).toISOString();
+    return asAdmin('service', 'suspend', '--all', '--from', from, '--reason', 'power', ...more);
+  };
+  for (const { code, err } of [await suspend(6, '--dry-run'), await suspend(6)])
+    t.true(code === 1 && err.includes('NOTICE_TOO_SHORT'), err);
+  t.notRegex((await asAdmin('approval', 'list')).out, /suspendService/);
+
+  t.like((await suspend(8, '--dry-run', '-o', 'json')).json(), { checked: true });
+  const number = (await suspend(8, '-o', 'json')).json()['waiting'] as string;
+  const { out } = await asAdmin('approval', 'show', number);
+  t.regex(out, /^approve by +20.*too short a notice$/m);
+  t.notRegex(out, /^(expires|waits until|WOULD BE REFUSED)/m, 'there is one deadline');
+  t.is((await asAdmin('approval', 'withdraw', number, '--reason', 'postponed')).code, 0);
+
+  const needless = await asAdmin('client', 'release', 'tsa-1', '--reason', 'repaired', '-o', 'json');
+  t.regex(needless.err, /would refuse this order now.*NOT_STOPPED/);
+  const waiting = needless.json()['waiting'] as string;
+  t.regex((await asAdmin('approval', 'show', waiting)).out, /^WOULD BE REFUSED +NOT_STOPPED/m);
+  t.is((await asAdmin('approval', 'withdraw', waiting, '--reason', 'needless')).code, 0);
+});
+
 test.serial('whoever suspends herself, or replaces her own key, is told that it took effect', async (t) => {
   const asAdmin = commandLine(cluster);
   const eve = cluster.files.enrol('admin', 'eve');

@@ -10,6 +10,7 @@ const waiting: Shown = {
   until: '2026-12-26T00:00:00Z',
   seen: {
     sha256: 'ab12',
+    refusal: null,
     fields: [['command', 'setClusterPolicy']],
     changes: [{ what: 'limit', from: '500 ms', to: '2 s' }],
   },

@@ -205,6 +205,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         notices: () => [],
         notice: () => Promise.reject(new RpcError('NOT_FOUND', 'nobody was told anything')),
         interruptions: () => [],
+        checkOrder: () => ({ refusal: null, needsApproval: false }),
         transferLeadership: (to) => Promise.resolve(to),
         clients: (id) =>
           [
@@ -325,6 +326,8 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
 }
 
 const lastAudit = {
+  deadline: 2_000_000_000_000_000_000n,
+  policy: { voidAfter: durNs(60_000_000_000n) },
   judgement: {
     verdict: 'pass',
     reason: '',

@@ -146,7 +146,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
     GetReport: { own: [[{ month: MONTH }, 'our report']], others: [{ month: MONTH, number: 2 }] },
   },
   'taa.v1.AdminService': refused(
-    'GetStatus SubmitCommand ListClients GetPolicy ListPeople ListWaitingOrders ListSubscribers ListNotices GetNotice',
+    'GetStatus SubmitCommand CheckOrder ListClients GetPolicy ListPeople ListWaitingOrders ListSubscribers ListNotices GetNotice',
     'ListInterruptions GetClock GetGenesis ListEntries ListDocuments GetDocument PutDocument TransferLeadership',
   ),
   'taa.v1.LogService': refused(

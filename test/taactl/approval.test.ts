@@ -4,6 +4,8 @@ import test from 'ava';
 import { statementFields } from '../../cmd/taactl/order-text.js';
 import { proposalAt } from '../../cmd/taactl/proposal.js';
 import { hasSpareApprover } from '../../cmd/taactl/approvers.js';
+import { waitsUntilText } from '../../cmd/taactl/waiting.js';
+import { WAITS } from '../../src/authority/waiting-orders.js';
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { encode } from '../../src/base/cbor.js';
@@ -109,6 +111,11 @@ test('the days of an entry were shown to its approver as moments of 1969', (t) =
     const dates = { from: '2026-04-01', until: '2027-03-31', due: '2027-01-05' };
     t.like(Object.fromEntries(shown), { ...dates, since: moment, expected: moment });
   }
+});
+
+test('an order that was given before the cluster had a time is not said to wait until 1970', (t) => {
+  t.regex(waitsUntilText(WAITS), /^the first clock synchronises/);
+  t.is(waitsUntilText(1_798_761_637_000_000_000n), '2027-01-01T00:00:00.000000000Z');
 });
 
 test('two administrators who must both sign are one lost key away from the end of all orders', (t) => {

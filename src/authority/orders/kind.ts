@@ -66,6 +66,7 @@ interface Rules<N extends string, V> {
   readonly details?: (order: V) => Uint8Array | null;
   /** Salted hashes of the documents that it names: files beside the log. A node proposes it once a majority has them on disk. */
   readonly documents?: (order: V) => readonly Uint8Array[];
+  /** Makes every check, then appends the record, then changes the state. ./dry-run.ts relies on this sequence. */
   readonly obey: (turn: Turn, order: { readonly command: N } & V, given: Given) => CommandOutcome;
 }
 

@@ -16,6 +16,8 @@ export interface Waiting {
 /** What a waiting order says, after its signature was checked. */
 export interface Seen {
   readonly sha256: string;
+  /** Why the cluster would refuse it if it were approved now. */
+  readonly refusal: string | null;
   readonly fields: readonly (readonly [name: string, value: string])[];
   readonly changes: readonly {
     readonly what: string;

@@ -83,6 +83,9 @@ export function approvalsCard(visit: Visit, orders: readonly Shown[], done: () =
         approvedBy.length > 0 && say.approvedBy(theirs(approvedBy.join(', '))),
         say.approvers(approvers.length > 0 ? theirs(approvers.join(', ')) : say.nobody),
       ),
+      typeof seen !== 'string' &&
+        seen.refusal !== null &&
+        banner('warn', say.wouldBeRefused, h('span', { lang: 'en' }, theirs(seen.refusal))),
       contents(visit, seen),
       votes(visit, shown, done),
     );

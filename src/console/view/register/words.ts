@@ -31,6 +31,7 @@ export const words = inBoth({
     changes: { what: 'What', from: 'Now', to: 'Afterwards' },
     statement: 'All that was signed',
     unseen: 'This order cannot be shown, and so not be approved here',
+    wouldBeRefused: 'The cluster would refuse this order if it were approved now',
     approve: 'Approve',
     approveHow:
       'You sign exactly the order that this page shows. The last signature that it needs carries it out.',
@@ -96,6 +97,7 @@ export const words = inBoth({
     changes: { what: '項目', from: '現在', to: '変更後' },
     statement: '署名された内容のすべて',
     unseen: 'この指示は表示できないため、ここでは承認できません',
+    wouldBeRefused: 'この指示は、いま承認してもクラスタに拒否されます',
     approve: '承認',
     approveHow: 'このページに表示された指示そのものに署名します。必要な署名がそろうと実行されます。',
     reject: '却下',

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { CheckOrderRequest as _taa_v1_CheckOrderRequest, CheckOrderRequest__Output as _taa_v1_CheckOrderRequest__Output } from '../../taa/v1/CheckOrderRequest.js';
+import type { CheckOrderResponse as _taa_v1_CheckOrderResponse, CheckOrderResponse__Output as _taa_v1_CheckOrderResponse__Output } from '../../taa/v1/CheckOrderResponse.js';
 import type { GetClockRequest as _taa_v1_GetClockRequest, GetClockRequest__Output as _taa_v1_GetClockRequest__Output } from '../../taa/v1/GetClockRequest.js';
 import type { GetClockResponse as _taa_v1_GetClockResponse, GetClockResponse__Output as _taa_v1_GetClockResponse__Output } from '../../taa/v1/GetClockResponse.js';
 import type { GetDocumentRequest as _taa_v1_GetDocumentRequest, GetDocumentRequest__Output as _taa_v1_GetDocumentRequest__Output } from '../../taa/v1/GetDocumentRequest.js';
@@ -38,6 +40,21 @@ import type { TransferLeadershipRequest as _taa_v1_TransferLeadershipRequest, Tr
 import type { TransferLeadershipResponse as _taa_v1_TransferLeadershipResponse, TransferLeadershipResponse__Output as _taa_v1_TransferLeadershipResponse__Output } from '../../taa/v1/TransferLeadershipResponse.js';
 
 export interface AdminServiceClient extends grpc.Client {
+  /**
+   * Whether an order of the caller would be refused now, by the state of the called node. Needs no signature and changes nothing.
+   */
+  CheckOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  CheckOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  CheckOrder(argument: _taa_v1_CheckOrderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  CheckOrder(argument: _taa_v1_CheckOrderRequest, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Whether an order of the caller would be refused now, by the state of the called node. Needs no signature and changes nothing.
+   */
+  checkOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  checkOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  checkOrder(argument: _taa_v1_CheckOrderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  checkOrder(argument: _taa_v1_CheckOrderRequest, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  
   /**
    * The clock of the called node, with its sources.
    */
@@ -297,6 +314,11 @@ export interface AdminServiceClient extends grpc.Client {
 
 export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Whether an order of the caller would be refused now, by the state of the called node. Needs no signature and changes nothing.
+   */
+  CheckOrder: grpc.handleUnaryCall<_taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse>;
+  
+  /**
    * The clock of the called node, with its sources.
    */
   GetClock: grpc.handleUnaryCall<_taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse>;
@@ -384,6 +406,7 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
 }
 
 export interface AdminServiceDefinition extends grpc.ServiceDefinition {
+  CheckOrder: MethodDefinition<_taa_v1_CheckOrderRequest, _taa_v1_CheckOrderResponse, _taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse__Output>
   GetClock: MethodDefinition<_taa_v1_GetClockRequest, _taa_v1_GetClockResponse, _taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse__Output>
   GetDocument: MethodDefinition<_taa_v1_GetDocumentRequest, _taa_v1_GetDocumentResponse, _taa_v1_GetDocumentRequest__Output, _taa_v1_GetDocumentResponse__Output>
   GetGenesis: MethodDefinition<_taa_v1_GetGenesisRequest, _taa_v1_GetGenesisResponse, _taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse__Output>

@@ -86,6 +86,10 @@ export interface Client {
    * One of its last 8 audits failed, and no later one was certified.
    */
   'failed'?: (boolean);
+  /**
+   * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
+   */
+  'lastAuditTaiNs'?: (number | string | Long);
 }
 
 export interface Client__Output {
@@ -169,4 +173,8 @@ export interface Client__Output {
    * One of its last 8 audits failed, and no later one was certified.
    */
   'failed': (boolean);
+  /**
+   * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
+   */
+  'lastAuditTaiNs': (string);
 }

@@ -11,6 +11,10 @@ export interface SentNotice {
    * Whom it names. Empty: everybody.
    */
   'subscribers'?: (string)[];
+  /**
+   * Cluster time of its record. Unit: TAI ns.
+   */
+  'timeTaiNs'?: (number | string | Long);
 }
 
 export interface SentNotice__Output {
@@ -22,4 +26,8 @@ export interface SentNotice__Output {
    * Whom it names. Empty: everybody.
    */
   'subscribers': (string)[];
+  /**
+   * Cluster time of its record. Unit: TAI ns.
+   */
+  'timeTaiNs': (string);
 }

@@ -1,0 +1,90 @@
+/**
+ * Tells whether an order would be refused now, by running the rules that apply runs. Every order makes all of its checks, then appends
+ * its record, and only then changes the state (see `Turn.record`). A dry run ends at that record, so it changes nothing.
+ */
+
+import { hexOf } from '../../base/bytes.js';
+import { parse } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { personNamed } from '../../verify/people.js';
+import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
+import type { State } from '../state.js';
+import { Turn, type AuthorityDeps } from '../turn.js';
+import { propose, signaturesFor, voteOn } from '../waiting-orders.js';
+import type { TaiNs } from '../../time/types.js';
+import { mayOrder, obey, orderIn, type Submitted } from './index.js';
+
+export interface UnsignedOrder {
+  readonly statement: Uint8Array;
+  /** The detached body that the order names; empty if it names none. */
+  readonly body: Uint8Array;
+  /** Who would sign it. An order that already waits for approval is checked with its own signer and body instead. */
+  readonly signer: string;
+  /** The cluster time at which it would be applied. */
+  readonly time: TaiNs;
+}
+
+export interface OrderCheck {
+  /** Null if the order would be accepted. */
+  readonly refusal: CommandRefusal | null;
+  /** Whether it needs the approval of other people, and so is carried out later. */
+  readonly needsApproval: boolean;
+}
+
+class ChecksPassed extends Error {}
+
+class DryTurn extends Turn {
+  override record(): never {
+    throw new ChecksPassed();
+  }
+}
+
+const NONE = new Uint8Array(0);
+
+export function checkOrder(
+  state: State,
+  genesis: Genesis,
+  deps: AuthorityDeps,
+  { statement, body, signer, time }: UnsignedOrder,
+): OrderCheck {
+  const digest = sha256(statement);
+  const waiting = state.people.waiting.get(hexOf(digest));
+  const signed = waiting?.signed ?? { statement, signer, algorithm: '', signature: NONE };
+  const by = personNamed(state.people.known, signed.signer);
+  const read = parse(() => orderIn(statement, state.version));
+  const refused = (refusal: CommandRefusal): OrderCheck => ({
+    refusal,
+    needsApproval: waiting !== undefined,
+  });
+  if (by === undefined) return refused(refuse('SIGNER_UNKNOWN'));
+  if (!read.ok) return refused(refuse('MALFORMED', `the statement cannot be read: ${read.error.code}`));
+  const { order, nonce } = read.value;
+  if (!mayOrder(by.role, order.command)) return refused(refuse('ROLE_NOT_ALLOWED'));
+
+  const turn = new DryTurn(state, genesis, deps, { index: 0, term: 0, time, payload: NONE }, digest, 0);
+  const submitted: Submitted = {
+    by,
+    signed,
+    nonce,
+    body: waiting?.body ?? body,
+    bodySalt: NONE,
+    vote: (...vote) => voteOn(turn, ...vote),
+    ...(waiting && { proposal: waiting.leaf }),
+  };
+  const isProposal = waiting === undefined && signaturesFor(state, order, by.name) > 1;
+  const refusal =
+    refusalOf(() => obey(turn, order, submitted)) ??
+    (isProposal ? refusalOf(() => propose(turn, read.value, submitted)) : null);
+  return { refusal, needsApproval: isProposal || waiting !== undefined };
+}
+
+function refusalOf(run: () => CommandOutcome): CommandRefusal | null {
+  try {
+    const outcome = run();
+    return outcome.ok ? null : outcome;
+  } catch (error) {
+    if (error instanceof ChecksPassed) return null;
+    throw error;
+  }
+}
