@@ -9,7 +9,8 @@ import type { Details } from '../../src/operator/ordering.js';
 import { fileKinds } from '../../src/files/named-file.js';
 import { equalBytes, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { readUnitCertificate } from '../../src/verify/time-stamp-token.js';
+import { readUnitCertificate, type UnitCertificate } from '../../src/verify/time-stamp-token.js';
+import { unjudgedKey } from '../../src/verify/token/algorithms.js';
 import { decodeUnits, encodeUnits, MAX_UNITS, type Units } from '../../src/verify/units.js';
 import { deviceNamed } from './devices.js';
 import { submitOrder } from './orders.js';
@@ -31,7 +32,11 @@ export const unitCommands: readonly Command[] = [
           describe: 'certificate files of the units, PEM or DER',
         }),
       async (flags) => {
-        const added = flags.certificates.flatMap(certificatesIn);
+        const added = flags.certificates.flatMap((file) => {
+          const units = certificatesIn(file);
+          for (const { spki } of units) warnOfKey(session, file, spki);
+          return units.map(({ der }) => der);
+        });
         await submitChange(flags, session, flags.device, (known) => [
           ...known,
           ...added.filter((one) => !known.some((other) => equalBytes(one, other))),
@@ -64,15 +69,26 @@ export const unitCommands: readonly Command[] = [
     ),
 ];
 
+/** The unit is registered all the same: the TSA chose its key, and other verifiers may rely on it. */
+function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
+  const algorithm = unjudgedKey(spki);
+  if (algorithm === null) return;
+  stderr.write(
+    `taactl: warning: ${file} has a key of the type ${algorithm}. Time-stamp tokens of this unit will be answered with ` +
+      '"not judged: this algorithm"; RSA from 2,048 bits and ECDSA on P-256, P-384 or P-521 are judged\n',
+  );
+}
+
 /** All certificates in a file, as OpenSSL and Windows write them. */
-function certificatesIn(file: string): readonly Uint8Array[] {
+function certificatesIn(file: string): readonly UnitCertificate[] {
   const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
   const text = Buffer.from(bytes).toString('latin1');
   const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
   const found =
     blocks.length === 0 ? [bytes] : blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'));
   return found.map((der) => {
-    if (readUnitCertificate(new Uint8Array(der)) !== null) return new Uint8Array(der);
+    const unit = readUnitCertificate(new Uint8Array(der));
+    if (unit !== null) return unit;
     throw usageError(
       `${file} is no certificate in PEM or DER; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
     );

@@ -66,7 +66,8 @@ export const allowListExceptions = [
   },
   {
     name: 'time-stamp-token',
-    algorithm: 'RSASSA-PKCS1-v1_5 from 2,048 bits, and ECDSA, with SHA-256, SHA-384 or SHA-512',
+    algorithm:
+      'RSASSA-PKCS1-v1_5 and RSASSA-PSS from 2,048 bits, and ECDSA, with SHA-256, SHA-384 or SHA-512',
     use: 'verification of the time-stamp tokens that audited TSAs issue',
     reason:
       'the TSA chose it under its own accreditation; nothing is signed with it here, and it decides only whose token it is',

@@ -3,7 +3,7 @@
  * of their arguments; nothing else of node:crypto may be used here. In a browser src/public/crypto.ts takes its place.
  */
 
-import { createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
+import { constants, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
 
 /** Signature algorithms of the allow-list (CRYPTREC LS-0001-2022; Ed25519 only for log checkpoints). */
 export type SignatureAlgorithm = 'ecdsa-p256-sha256' | 'ecdsa-p384-sha384' | 'rsa-pkcs1-sha256' | 'ed25519';
@@ -32,8 +32,9 @@ export const tokenDigest = (name: TokenHash, data: Uint8Array): Uint8Array =>
 const tokenCurves: readonly (string | undefined)[] = ['prime256v1', 'secp384r1', 'secp521r1'];
 
 /**
- * Verifies the signature of a time-stamp token: RSA PKCS #1 v1.5 from 2,048 bits, or ECDSA. The TSA chose the algorithm, under
- * its own accreditation (`allowListExceptions`).
+ * Verifies the signature of a time-stamp token: RSA from 2,048 bits, or ECDSA. The TSA chose the algorithm, under its own
+ * accreditation (`allowListExceptions`).
+ * @param pssSaltBytes given for RSASSA-PSS, whose mask is MGF1 with the same hash; otherwise RSA is PKCS #1 v1.5
  * @returns false for a wrong signature and for any other key; never throws
  */
 export function isTokenSigned(
@@ -41,12 +42,20 @@ export function isTokenSigned(
   spki: Uint8Array,
   message: Uint8Array,
   signature: Uint8Array,
+  pssSaltBytes?: number,
 ): boolean {
   try {
     const { key, type, modulusLength, namedCurve } = keyOf(spki);
     const isKnown =
       type === 'rsa' ? modulusLength >= 2048 : type === 'ec' && tokenCurves.includes(namedCurve);
-    return isKnown && verify(name, message, key, signature);
+    if (!isKnown || pssSaltBytes === undefined) return isKnown && verify(name, message, key, signature);
+    const pss = { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
+    // OpenSSL takes a signature without its leading zeros, which RFC 8017 §8.1.2 refuses.
+    return (
+      type === 'rsa' &&
+      signature.length === Math.ceil(modulusLength / 8) &&
+      verify(name, message, pss, signature)
+    );
   } catch {
     return false;
   }

@@ -28,12 +28,14 @@ export const sha256: typeof OfNode.sha256 = (data) => sha2.sha256(data);
 
 export const tokenDigest: typeof OfNode.tokenDigest = (name, data) => sha2[name](data);
 
-export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, ...signed) =>
-  withKey(spki, (key) =>
-    key.type === 'rsa'
+export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, signature, pssSaltBytes) =>
+  withKey(spki, (key) => {
+    const signed = [message, signature] as const;
+    if (pssSaltBytes !== undefined) return key.type === 'rsa' && isPssSigned(key, name, pssSaltBytes, signed);
+    return key.type === 'rsa'
       ? isRsaSigned(key, 2048, name, signed)
-      : key.type === 'ec' && isEcdsaSigned(key, name, signed),
-  );
+      : key.type === 'ec' && isEcdsaSigned(key, name, signed);
+  });
 
 export const nodeVerifier: OfNode.SignatureVerifier = {
   verify: (algorithm, spki, ...signed) =>
@@ -107,23 +109,65 @@ const isEcdsaSigned = (
 ): boolean =>
   curve.verify(signature, tokenDigest(hash, message), point, { format: 'der', prehash: false, lowS: false });
 
+/** RFC 8017, 5.2.2: the block that was signed, as long as the modulus. Null if the key or the signature is out of range. */
+function rsaBlock(
+  { modulus, exponent }: RsaKey,
+  leastBits: number,
+  signature: Uint8Array,
+): Uint8Array | null {
+  const bits = modulus.toString(2).length;
+  const length = Math.ceil(bits / 8);
+  const exponentBelow = bits > RSA_BITS.small ? 1n << BigInt(RSA_BITS.exponent) : modulus;
+  if (bits < leastBits || bits > RSA_BITS.most || exponent >= exponentBelow) return null;
+  if (signature.length !== length || bytesToNumberBE(signature) >= modulus) return null;
+  return numberToBytesBE(pow(bytesToNumberBE(signature), exponent, modulus), length);
+}
+
 /** RFC 8017, 8.2.2: the expected block is made and compared whole. Nothing of the signature is parsed, so nothing can hide in it. */
 function isRsaSigned(
-  { modulus, exponent }: RsaKey,
+  key: RsaKey,
   leastBits: number,
   hash: OfNode.TokenHash,
   [message, signature]: Signed,
 ): boolean {
-  const bits = modulus.toString(2).length;
-  const length = Math.ceil(bits / 8);
-  const exponentBelow = bits > RSA_BITS.small ? 1n << BigInt(RSA_BITS.exponent) : modulus;
-  if (bits < leastBits || bits > RSA_BITS.most || exponent >= exponentBelow) return false;
-  if (signature.length !== length || bytesToNumberBE(signature) >= modulus) return false;
+  const block = rsaBlock(key, leastBits, signature);
+  if (block === null) return false;
   const digestInfo = sequence(sequence(oid(oids[hash]), derNull()), octetString(tokenDigest(hash, message)));
-  const padding = new Uint8Array(length - digestInfo.length - 3).fill(0xff);
-  const expected = concat([Uint8Array.of(0, 1), padding, Uint8Array.of(0), digestInfo]);
-  return equalBytes(numberToBytesBE(pow(bytesToNumberBE(signature), exponent, modulus), length), expected);
+  const padding = new Uint8Array(block.length - digestInfo.length - 3).fill(0xff);
+  return equalBytes(block, concat([Uint8Array.of(0, 1), padding, Uint8Array.of(0), digestInfo]));
 }
+
+/** RFC 8017, 9.1: only the salt is taken from the signature. The block is encoded again with it (9.1.1), and compared whole. */
+function isPssSigned(
+  key: RsaKey,
+  hash: OfNode.TokenHash,
+  saltBytes: number,
+  [message, signature]: Signed,
+): boolean {
+  const block = rsaBlock(key, 2048, signature);
+  if (block === null) return false;
+  const digest = tokenDigest(hash, message);
+  const bits = key.modulus.toString(2).length - 1;
+  const dataBytes = Math.ceil(bits / 8) - digest.length - 1;
+  if (saltBytes >= dataBytes) return false;
+  const mask = mgf1(hash, block.subarray(-digest.length - 1, -1), dataBytes);
+  const masked = (data: Uint8Array): Uint8Array => data.map((byte, i) => byte ^ (mask[i] ?? 0));
+  const salt = masked(block.subarray(-dataBytes - digest.length - 1, -digest.length - 1)).subarray(
+    dataBytes - saltBytes,
+  );
+  const data = concat([Uint8Array.of(1), salt], dataBytes - saltBytes - 1);
+  const seed = tokenDigest(hash, concat([digest, salt], 8));
+  const expected = bytesToNumberBE(concat([masked(data), seed, Uint8Array.of(0xbc)]));
+  return BigInt.asUintN(bits, expected) === bytesToNumberBE(block);
+}
+
+/** RFC 8017, B.2.1. @returns at least `length` bytes */
+const mgf1 = (hash: OfNode.TokenHash, seed: Uint8Array, length: number): Uint8Array =>
+  concat(
+    Array.from({ length: Math.ceil(length / seed.length) }, (_, counter) =>
+      tokenDigest(hash, concat([seed, numberToBytesBE(counter, 4)])),
+    ),
+  );
 
 /**
  * RFC 8032, 5.1.7, without the cofactor. The library's own verification multiplies by it, and so would accept lines that a

@@ -5,6 +5,8 @@ import { orNull } from '../base/cbor-reader.js';
 import { oid, Tag } from '../base/der.js';
 import { oids } from '../base/oids.js';
 import { decodeBracket } from './bracket.js';
+import { openEnvelope } from './token/envelope.js';
+import { tokenFaults, type TokenFault } from './token/faults.js';
 
 /** Identifier and length of the outer sequence take no more. */
 const MAX_HEAD = 8;
@@ -18,3 +20,17 @@ export function isSignedData(bytes: Uint8Array): boolean {
 
 /** Whether the file is a bracket, which answers for a moment and holds no single certificate. */
 export const isBracket = (bytes: Uint8Array): boolean => orNull(() => decodeBracket(bytes)) !== null;
+
+const notMeantAsToken: readonly TokenFault[] = [
+  tokenFaults.unknown,
+  tokenFaults.empty,
+  tokenFaults.tooLarge,
+  tokenFaults.certificate,
+  tokenFaults.statement,
+];
+
+/** Whether somebody may have meant the file as a time-stamp token: also a damaged one, a PDF, a signature, a request or a rejection. */
+export function looksLikeToken(bytes: Uint8Array): boolean {
+  const opened = openEnvelope(bytes);
+  return !('fault' in opened && notMeantAsToken.includes(opened));
+}

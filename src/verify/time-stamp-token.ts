@@ -6,12 +6,27 @@
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiInterval } from '../time/types.js';
 import { parseUtc } from '../time/utc-label.js';
-import { withoutArmour } from '../base/base64.js';
-import { equalBytes } from '../base/bytes.js';
+import { berReader, intoBer } from '../base/ber.js';
+import { equalBytes, hexOf } from '../base/bytes.js';
 import { decodeTime, type PosixSeconds } from '../base/calendar.js';
-import { isTokenSigned, sha256, tokenDigest, type TokenHash } from '../base/crypto.js';
-import { DerError, DerReader, Tag, context, decodeInteger, retag } from '../base/der.js';
+import { tokenDigest, type TokenHash } from '../base/crypto.js';
+import { DerError, DerReader, Tag, context, octetString, retag, type DerElement } from '../base/der.js';
 import { oids } from '../base/oids.js';
+import {
+  isSignedWith,
+  schemeOf,
+  tokenHashes,
+  unjudgedKey,
+  type NotJudged,
+  type SignatureScheme,
+} from './token/algorithms.js';
+import { openEnvelope, type TokenEnvelope } from './token/envelope.js';
+import { damaged, tokenFaults, type TokenFault } from './token/faults.js';
+
+export type { TokenFault };
+
+/** Of the certificates in a token, so many are looked at: each may cost a verification. Real tokens carry up to about ten. */
+const MAX_CARRIED = 100;
 
 export interface TimeStampToken {
   /** `genTime` as the token writes it, e.g. 20261124120000.25Z. */
@@ -28,180 +43,150 @@ interface TokenSigner {
   /** DER Name and serial number of the signer's certificate; null if the token names its key instead. */
   readonly issuer: Uint8Array | null;
   readonly serial: bigint | null;
-  /** SHA-256 of the signer's certificate (ESSCertIDv2); null where the token has it by another hash. */
-  readonly certificateHash: Uint8Array | null;
-  readonly hash: TokenHash;
+  /** The identifier of its key; null if the token has issuer and serial number instead. */
+  readonly keyId: Uint8Array | null;
+  /** Of the signer's certificate (ESSCertIDv2); null where the token has it by a hash that is not judged. */
+  readonly certificateHash: { readonly name: TokenHash; readonly value: Uint8Array } | null;
+  /** The certificates that the token carries. They are not signed. */
+  readonly certificates: readonly Uint8Array[];
+  readonly scheme: SignatureScheme | NotJudged;
   readonly signed: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-const MAX_TOKEN_BYTES = 1 << 20;
-const ascii = new TextDecoder('utf-8');
-
-/** The token may be sound, but nothing here can verify it. */
-class AlgorithmNotRead extends DerError {}
-
-/** @param bytes a response of a TSA, or the token in it: DER, PEM or Base64. @returns null for anything else; never throws */
-export function readTimeStampToken(bytes: Uint8Array): TimeStampToken | null {
-  const read = parseTimeStampToken(bytes);
-  return typeof read === 'string' ? null : read;
-}
-
-/** @param bytes as for `readTimeStampToken` @returns the token, or why it cannot be judged: a sentence for people; never throws */
-export function parseTimeStampToken(bytes: Uint8Array): TimeStampToken | string {
-  const none = 'this is not the time-stamp token of a TSA, or it is altered';
-  if (bytes.length > MAX_TOKEN_BYTES) return none;
+/**
+ * A token whose algorithm is not judged is read too, although nothing then shows that it is unaltered; `checkSignature` says so.
+ * @param bytes a response of a TSA, or the token in it: DER, BER, PEM, Base64 or hexadecimal
+ * @returns the token, or why it cannot be read; never throws
+ */
+export function readToken(bytes: Uint8Array): TimeStampToken | TokenFault {
+  const envelope = openEnvelope(bytes);
+  if ('fault' in envelope) return envelope;
   try {
-    return readToken(withoutArmour(bytes));
+    const signer = readSigner(envelope);
+    return 'fault' in signer ? signer : { ...readInfo(envelope.content), signer };
   } catch (error) {
-    if (error instanceof AlgorithmNotRead) return error.message;
-    if (error instanceof DerError) return none;
+    if (error instanceof DerError) return damaged(error.message);
     throw error;
   }
 }
 
-function readToken(der: Uint8Array): TimeStampToken {
-  const outer = DerReader.whole(der, Tag.sequence);
-  if (outer.nextTag !== Tag.sequence) return readContentInfo(outer);
-  // A response: its status, and the token if it was granted.
-  outer.element(Tag.sequence);
-  return readContentInfo(outer.into(Tag.sequence));
+/** @param bytes as for `readToken` @returns null for anything but a token with a hash and a scheme that are judged; never throws */
+export function readTimeStampToken(bytes: Uint8Array): TimeStampToken | null {
+  const read = readToken(bytes);
+  return 'fault' in read || 'notJudged' in read.signer.scheme ? null : read;
 }
 
-function readContentInfo(contentInfo: DerReader): TimeStampToken {
-  if (contentInfo.oid() !== oids.signedData) throw new DerError('it is not CMS SignedData');
-  const signedData = contentInfo.into(context(0, true)).into(Tag.sequence);
-  signedData.integer();
-  signedData.element(Tag.set);
-  const encapsulated = signedData.into(Tag.sequence);
-  if (encapsulated.oid() !== oids.timeStampToken) throw new DerError('it is no time-stamp token');
-  const content = encapsulated.into(context(0, true)).octets();
-  signedData.optional(context(0, true));
-  signedData.optional(context(1, true));
-  const signers = signedData.into(Tag.set);
-  const signer = readSigner(signers.into(Tag.sequence), content);
-  signers.end();
-  return { ...readInfo(content), signer };
+/** @param bytes as for `readToken` @returns the token, or why it cannot be read, in English; never throws */
+export function parseTimeStampToken(bytes: Uint8Array): TimeStampToken | string {
+  const read = readToken(bytes);
+  if ('fault' in read) return read.en;
+  const { scheme } = read.signer;
+  return 'notJudged' in scheme
+    ? `the token is signed with ${scheme.notJudged}, which is not judged here`
+    : read;
 }
 
 function readInfo(content: Uint8Array): Omit<TimeStampToken, 'signer'> {
-  const info = DerReader.whole(content, Tag.sequence);
-  info.integer();
-  info.oid();
+  const info = intoBer(berReader(content));
+  info.element(Tag.integer);
+  info.element(Tag.oid);
   info.element(Tag.sequence);
-  const serial = info.integer();
-  const genTime = ascii.decode(info.element(Tag.generalizedTime).content);
-  const [, year, month, day, hour, minute, second, fraction] =
-    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.(\d{1,9}))?Z$/.exec(genTime) ?? [];
-  const written = `${second}${fraction === undefined ? '' : `.${fraction}`}`;
-  const at =
-    year === undefined
-      ? null
-      : parseUtc(`${year}-${month}-${day}T${hour}:${minute}:${written}Z`, builtinLeapTable);
-  if (at === null) throw new DerError('its genTime is no instant of UTC');
-  const accuracy = accuracyOf(info.intoOptional(Tag.sequence));
-  const digit = NS_PER_S / 10n ** BigInt(fraction?.length ?? 0);
-  const seconds = Number(posixNsFromTai(at, builtinLeapTable) / NS_PER_S);
+  const serial = integerOf(info.element(Tag.integer));
+  const genTime = new TextDecoder().decode(info.element(Tag.generalizedTime).content);
+  const { at, seconds, digit } = instantOf(genTime);
+  const accuracy = info.nextTag === Tag.sequence ? accuracyOf(intoBer(info)) : 0n;
   const latest = taiNs(at + (accuracy > digit ? accuracy : digit));
   return { genTime, seconds, serial, made: { earliest: taiNs(at - accuracy), latest } };
 }
 
-/** Nanoseconds; 0 if the token states none. */
-function accuracyOf(accuracy: DerReader | undefined): bigint {
-  if (accuracy === undefined) return 0n;
+/** @returns the instant in TAI by the built-in leap seconds, its POSIX second, and the nanoseconds of its last digit */
+function instantOf(genTime: string): { at: bigint; seconds: PosixSeconds; digit: bigint } {
+  const [, year, month, day, hour, minute, second, fraction = ''] =
+    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.(\d{1,9})\d{0,21})?Z$/.exec(genTime) ?? [];
+  const parsed = (time: string, dayOfMonth = day): bigint | null =>
+    parseUtc(`${year}-${month}-${dayOfMonth}T${time}Z`, builtinLeapTable);
+  // Any month may end with a leap second that was announced after this program was built.
+  const isLeap =
+    `${hour}${minute}${second}` === '235960' &&
+    parsed('00:00:00', `${Number(day) + 1}`.padStart(2, '0')) === null;
+  const whole = parsed(isLeap ? '23:59:59' : `${hour}:${minute}:${second}`);
+  if (whole === null) throw new DerError('its genTime is no instant of UTC');
+  return {
+    at: whole + (isLeap ? NS_PER_S : 0n) + BigInt(fraction.padEnd(9, '0')),
+    seconds: Number(posixNsFromTai(taiNs(whole), builtinLeapTable) / NS_PER_S),
+    digit: NS_PER_S / 10n ** BigInt(fraction.length),
+  };
+}
+
+/** Some TSAs write serial numbers at a fixed width, with leading zeros that DER forbids. */
+function integerOf({ content }: DerElement): bigint {
+  if (content.length === 0 || content.length > 64) throw new DerError('an integer is empty or too long');
+  return BigInt.asIntN(8 * content.length, BigInt(`0x${hexOf(content)}`));
+}
+
+/** Nanoseconds. */
+function accuracyOf(accuracy: DerReader): bigint {
   const part = (tag: number): bigint => {
     const element = accuracy.optional(tag);
-    const value = element === undefined ? 0n : decodeInteger(element.content);
+    const value = element === undefined ? 0n : integerOf(element);
     if (value < 0n || value > 1_000_000_000n) throw new DerError('its accuracy is out of range');
     return value;
   };
-  const [seconds, millis, micros] = [
-    part(Tag.integer),
-    part(context(0, false)),
-    part(context(1, false)),
-  ] as const;
-  return seconds * NS_PER_S + millis * 1_000_000n + micros * 1_000n;
-}
-
-const hashes: Readonly<Record<string, TokenHash>> = {
-  [oids.sha256]: 'sha256',
-  [oids.sha384]: 'sha384',
-  [oids.sha512]: 'sha512',
-};
-/** Signature algorithms that name their hash themselves. */
-const signatureHashes: Readonly<Record<string, TokenHash>> = {
-  [oids.rsaSha256]: 'sha256',
-  [oids.rsaSha384]: 'sha384',
-  [oids.rsaSha512]: 'sha512',
-  [oids.ecdsaSha256]: 'sha256',
-  [oids.ecdsaSha384]: 'sha384',
-  [oids.ecdsaSha512]: 'sha512',
-};
-
-/** What older and other TSAs sign with; OpenSSL verifies them. */
-const foreignAlgorithms: Readonly<Record<string, string>> = {
-  '1.3.14.3.2.26': 'SHA-1',
-  '1.2.840.113549.1.1.5': 'RSA with SHA-1',
-  '1.2.840.10045.4.1': 'ECDSA with SHA-1',
-  '1.2.840.113549.1.1.10': 'RSASSA-PSS',
-  '1.3.101.112': 'Ed25519',
-};
-
-function algorithmNotRead(digest: string, signature: string): AlgorithmNotRead {
-  const other = hashes[digest] === undefined ? digest : signature;
-  const name = foreignAlgorithms[other] ?? `the algorithm ${other}`;
-  return new AlgorithmNotRead(
-    `the time-stamp token is signed with ${name}, which is not judged here; verify its signature with openssl ts, and ask with --at for its genTime`,
+  return (
+    part(Tag.integer) * NS_PER_S + part(context(0, false)) * 1_000_000n + part(context(1, false)) * 1_000n
   );
 }
 
-function readSigner(info: DerReader, content: Uint8Array): TokenSigner {
-  info.integer();
-  const byName = info.intoOptional(Tag.sequence);
-  const issuer = byName?.element(Tag.sequence).bytes ?? null;
-  const serial = byName?.integer() ?? null;
-  if (byName === undefined) info.element(context(0, false));
-  const digestName = info.into(Tag.sequence).oid();
-  const digest = hashes[digestName];
+function readSigner({ signerInfo: info, content, certificates }: TokenEnvelope): TokenSigner | TokenFault {
+  info.element(Tag.integer);
+  const id = readSignerId(info);
+  const digestId = intoBer(info).oid();
   const attributes = info.element(context(0, true));
-  const algorithm = info.into(Tag.sequence).oid();
-  const hash = signatureHashes[algorithm] ?? (algorithm === oids.rsaEncryption ? digest : undefined);
-  if (digest === undefined || hash === undefined) throw algorithmNotRead(digestName, algorithm);
-  const signature = info.octets().slice();
-  const values = attributesOf(new DerReader(attributes.content));
+  const scheme = schemeOf(digestId, intoBer(info));
+  const signature = info.octets();
+  const values = attributesOf(berReader(attributes.content));
   const said = values.get(oids.messageDigest)?.octets();
   if (values.get(oids.contentType)?.oid() !== oids.timeStampToken || said === undefined)
     throw new DerError('its signed attributes are incomplete');
-  if (!equalBytes(said, tokenDigest(digest, content)))
-    throw new DerError('its signature is over other content');
+  const digest = tokenHashes[digestId];
+  if (digest !== undefined && !equalBytes(said, tokenDigest(digest, content))) return tokenFaults.altered;
   const certificateHash = hashIn(values.get(oids.signingCertificateV2));
   return {
-    issuer,
-    serial,
+    ...id,
     certificateHash,
-    hash,
+    certificates,
+    scheme,
     signed: retag(Tag.set, attributes.bytes),
     signature,
   };
 }
 
-/** The first value of each signed attribute. */
+function readSignerId(info: DerReader): Pick<TokenSigner, 'issuer' | 'serial' | 'keyId'> {
+  if (info.nextTag !== Tag.sequence)
+    return { issuer: null, serial: null, keyId: info.element(context(0, false)).content };
+  const id = intoBer(info);
+  return { issuer: id.element(Tag.sequence).bytes, serial: integerOf(id.element(Tag.integer)), keyId: null };
+}
+
+/** The values of each signed attribute. */
 function attributesOf(reader: DerReader): ReadonlyMap<string, DerReader> {
   const found = new Map<string, DerReader>();
   while (!reader.done) {
-    const attribute = reader.into(Tag.sequence);
+    const attribute = intoBer(reader);
     const type = attribute.oid();
     if (found.has(type)) throw new DerError('a signed attribute occurs twice');
-    found.set(type, attribute.into(Tag.set));
+    found.set(type, intoBer(attribute, Tag.set));
   }
   return found;
 }
 
 /** SHA-256 is the default and then not named. */
-function hashIn(signingCertificate: DerReader | undefined): Uint8Array | null {
-  const id = signingCertificate?.into(Tag.sequence).into(Tag.sequence).into(Tag.sequence);
-  const algorithm = id?.intoOptional(Tag.sequence)?.oid() ?? oids.sha256;
-  return id === undefined || algorithm !== oids.sha256 ? null : id.octets().slice();
+function hashIn(signingCertificate: DerReader | undefined): TokenSigner['certificateHash'] {
+  if (signingCertificate === undefined) return null;
+  const id = intoBer(intoBer(intoBer(signingCertificate)));
+  const name = tokenHashes[id.nextTag === Tag.sequence ? intoBer(id).oid() : oids.sha256];
+  return name === undefined ? null : { name, value: id.octets() };
 }
 
 /** What is needed of the certificate of a time-stamping unit. Public authorities issue it, by rules of their own. */
@@ -215,7 +200,10 @@ export interface UnitCertificate {
   readonly spki: Uint8Array;
 }
 
-/** Null for anything but a certificate. Its signature is not verified: whoever registered it vouches for it. */
+/**
+ * Null for anything but a certificate. Its signature is not verified: whoever registered it vouches for it. The state machine calls
+ * this, so what it accepts may change only with a new version.
+ */
 export function readUnitCertificate(der: Uint8Array): UnitCertificate | null {
   try {
     const tbs = DerReader.whole(der, Tag.sequence).into(Tag.sequence);
@@ -234,10 +222,38 @@ export function readUnitCertificate(der: Uint8Array): UnitCertificate | null {
   }
 }
 
-/** Whether this unit signed the token: with its key, and naming this very certificate where the token does so by SHA-256. */
+/** Whether the token names this certificate as that of its signer. A signed hash counts before the unsigned identifier. */
+function isNamed({ certificateHash, issuer, serial, keyId }: TokenSigner, unit: UnitCertificate): boolean {
+  if (certificateHash !== null)
+    return equalBytes(certificateHash.value, tokenDigest(certificateHash.name, unit.der));
+  if (issuer !== null) return serial === unit.serial && equalBytes(issuer, unit.issuer);
+  // The extension subjectKeyIdentifier ends with an octet string within an octet string.
+  return keyId !== null && hexOf(unit.der).includes(hexOf(octetString(octetString(keyId))));
+}
+
+/** Whether this unit signed the token: the token names its certificate, and its key made the signature. */
 export function isTokenOf({ signer }: TimeStampToken, unit: UnitCertificate): boolean {
-  const { issuer, serial, certificateHash, hash, signed, signature } = signer;
-  if (issuer !== null && (serial !== unit.serial || !equalBytes(issuer, unit.issuer))) return false;
-  if (certificateHash !== null && !equalBytes(certificateHash, sha256(unit.der))) return false;
-  return isTokenSigned(hash, unit.spki, signed, signature);
+  const { scheme, signed, signature } = signer;
+  return (
+    !('notJudged' in scheme) && isNamed(signer, unit) && isSignedWith(scheme, unit.spki, signed, signature)
+  );
+}
+
+/**
+ * What the signature shows by itself, whoever the signer is. It is checked with the certificate that the token names, sought among
+ * `units` and among those that the token carries; `noCertificate` if it is in neither.
+ */
+export function checkSignature(
+  token: TimeStampToken,
+  units: readonly UnitCertificate[],
+): 'sound' | 'wrong' | 'noCertificate' | NotJudged {
+  const { signer } = token;
+  if ('notJudged' in signer.scheme) return signer.scheme;
+  const carried = signer.certificates.slice(0, MAX_CARRIED).flatMap((der) => readUnitCertificate(der) ?? []);
+  const named = [...units, ...carried].filter((one) => isNamed(signer, one));
+  const [first] = named;
+  if (first === undefined) return 'noCertificate';
+  if (named.some((one) => isTokenOf(token, one))) return 'sound';
+  const notJudged = unjudgedKey(first.spki);
+  return notJudged === null ? 'wrong' : { notJudged };
 }

@@ -185,5 +185,5 @@ test('a sound token by an algorithm that is not judged here is not called altere
     return typeof read === 'string' ? read : 'it is read';
   };
   t.regex(why('sha1.tsr'), /is signed with SHA-1, which is not judged here/);
-  t.regex(why('rsa.crt'), /not the time-stamp token of a TSA, or it is altered/);
+  t.regex(why('rsa.crt'), /an X.509 certificate, not a time-stamp token/);
 });

@@ -1,0 +1,135 @@
+/** Which algorithms of foreign time-stamp tokens are judged, and what the others are called. */
+
+import { intoBer } from '../../base/ber.js';
+import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
+import { bitString, context, DerError, derNull, DerReader, oid, sequence, Tag } from '../../base/der.js';
+import { oids } from '../../base/oids.js';
+
+/** How a signature is verified. */
+export interface SignatureScheme {
+  /** Mostly one. If digest algorithm and signature algorithm name different hashes, verifiers disagree on which counts. */
+  readonly hashes: readonly TokenHash[];
+  /** Set for RSASSA-PSS. */
+  readonly pssSaltBytes?: number;
+}
+
+/** The signature may be sound, but nothing here relies on this algorithm. */
+export interface NotJudged {
+  /** Its name for people, e.g. SHA-1. */
+  readonly notJudged: string;
+}
+
+const SHA_1 = '1.3.14.3.2.26';
+const RSA_PSS = '1.2.840.113549.1.1.10';
+const MGF_1 = '1.2.840.113549.1.1.8';
+const P_521 = '1.3.132.0.35';
+const RSA_BITS = { least: 2_048, most: 16_384 } as const;
+
+const signatureHashes: Readonly<Record<string, TokenHash>> = {
+  [oids.rsaSha256]: 'sha256',
+  [oids.rsaSha384]: 'sha384',
+  [oids.rsaSha512]: 'sha512',
+  [oids.ecdsaSha256]: 'sha256',
+  [oids.ecdsaSha384]: 'sha384',
+  [oids.ecdsaSha512]: 'sha512',
+};
+
+/** Some signers name the signature algorithm where the hash belongs; OpenSSL accepts that. */
+export const tokenHashes: Readonly<Record<string, TokenHash>> = {
+  [oids.sha256]: 'sha256',
+  [oids.sha384]: 'sha384',
+  [oids.sha512]: 'sha512',
+  ...signatureHashes,
+};
+
+const names: Readonly<Record<string, string>> = {
+  [SHA_1]: 'SHA-1',
+  '1.2.840.113549.1.1.5': 'SHA-1',
+  '1.2.840.10045.4.1': 'SHA-1',
+  '1.2.840.113549.2.5': 'MD5',
+  '1.3.36.3.2.1': 'RIPEMD-160',
+  '2.16.840.1.101.3.4.2.4': 'SHA-224',
+  '2.16.840.1.101.3.4.2.8': 'SHA3-256',
+  '2.16.840.1.101.3.4.2.9': 'SHA3-384',
+  '2.16.840.1.101.3.4.2.10': 'SHA3-512',
+  '1.2.840.10040.4.1': 'DSA',
+  '2.16.840.1.101.3.4.3.2': 'DSA',
+  [oids.ed25519]: 'Ed25519',
+  '1.3.101.113': 'Ed448',
+  '1.3.132.0.10': 'secp256k1',
+  '1.3.36.3.3.2.8.1.1.7': 'brainpoolP256r1',
+  '1.3.36.3.3.2.8.1.1.9': 'brainpoolP320r1',
+  '1.3.36.3.3.2.8.1.1.11': 'brainpoolP384r1',
+  '1.3.36.3.3.2.8.1.1.13': 'brainpoolP512r1',
+};
+
+const notJudged = (id: string): NotJudged => ({ notJudged: names[id] ?? `OID ${id}` });
+
+/** @param algorithm the contents of the signature's AlgorithmIdentifier @throws DerError */
+export function schemeOf(digestId: string, algorithm: DerReader): SignatureScheme | NotJudged {
+  const digest = tokenHashes[digestId];
+  if (digest === undefined) return notJudged(digestId);
+  const id = algorithm.oid();
+  if (id === RSA_PSS) return pssScheme(intoBer(algorithm));
+  if (id === oids.rsaEncryption || id === oids.ecPublicKey) return { hashes: [digest] };
+  const named = signatureHashes[id];
+  return named === undefined ? notJudged(id) : { hashes: [...new Set([named, digest])] };
+}
+
+/** RSASSA-PSS-params of RFC 4055 §3.1. Its defaults are SHA-1 and a salt of 20 bytes. */
+function pssScheme(parameters: DerReader): SignatureScheme | NotJudged {
+  const field = (number: number): DerReader | undefined =>
+    parameters.nextTag === context(number, true) ? intoBer(parameters, context(number, true)) : undefined;
+  const [hashField, maskField, saltField, trailerField] = [0, 1, 2, 3].map(field);
+  const hashId = hashField === undefined ? SHA_1 : intoBer(hashField).oid();
+  const hash = tokenHashes[hashId];
+  if (hash === undefined) return notJudged(hashId);
+  const mask = maskField === undefined ? undefined : intoBer(maskField);
+  if (mask?.oid() !== MGF_1 || intoBer(mask).oid() !== hashId || (trailerField?.count() ?? 1) !== 1)
+    return { notJudged: 'RSASSA-PSS (MGF/trailer)' };
+  return { hashes: [hash], pssSaltBytes: saltField?.count() ?? 20 };
+}
+
+/** The name of the key's algorithm if tokens that it signs are not judged, e.g. RSA-1024; otherwise null. Never throws. */
+export function unjudgedKey(spki: Uint8Array): string | null {
+  try {
+    const { id, parameters, bits } = partsOf(spki);
+    if (id === oids.ecPublicKey) {
+      if (parameters.nextTag !== Tag.oid) return 'ECDSA (specifiedCurve)';
+      const curve = parameters.oid();
+      return [oids.p256, oids.p384, P_521].includes(curve) ? null : notJudged(curve).notJudged;
+    }
+    if (id !== oids.rsaEncryption && id !== RSA_PSS) return notJudged(id).notJudged;
+    const size = bitLength(DerReader.whole(bits, Tag.sequence).element(Tag.integer).content);
+    return size >= RSA_BITS.least && size <= RSA_BITS.most ? null : `RSA-${size}`;
+  } catch (error) {
+    if (error instanceof DerError) return 'SubjectPublicKeyInfo (not DER)';
+    throw error;
+  }
+}
+
+function partsOf(spki: Uint8Array): { id: string; parameters: DerReader; bits: Uint8Array } {
+  const info = DerReader.whole(spki, Tag.sequence);
+  const parameters = info.into(Tag.sequence);
+  return { id: parameters.oid(), parameters, bits: info.bits() };
+}
+
+function bitLength(unsigned: Uint8Array): number {
+  const top = unsigned.findIndex((byte) => byte !== 0);
+  return top === -1 ? 0 : (unsigned.length - top) * 8 + 24 - Math.clz32(unsigned[top] ?? 0);
+}
+
+/** False also for a key that is not judged. */
+export function isSignedWith(
+  { hashes, pssSaltBytes }: SignatureScheme,
+  spki: Uint8Array,
+  message: Uint8Array,
+  signature: Uint8Array,
+): boolean {
+  if (unjudgedKey(spki) !== null) return false;
+  const { id, bits } = partsOf(spki);
+  // A key that is certified for RSASSA-PSS only (RFC 4055 §1.2) has the same numbers as any RSA key.
+  const isPssKey = id === RSA_PSS && pssSaltBytes !== undefined;
+  const key = isPssKey ? sequence(sequence(oid(oids.rsaEncryption), derNull()), bitString(bits)) : spki;
+  return hashes.some((hash) => isTokenSigned(hash, key, message, signature, pssSaltBytes));
+}
