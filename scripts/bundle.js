@@ -9,7 +9,7 @@ const root = join(import.meta.dirname, '..');
 const browserCrypto = {
   name: 'browser-crypto',
   setup(build) {
-    build.onResolve({ filter: /^(\.\.\/base|\.)\/crypto\.js$/ }, () => ({
+    build.onResolve({ filter: /^((\.\.\/)+base|\.)\/crypto\.js$/ }, () => ({
       path: join(root, 'src', 'public', 'crypto.ts'),
     }));
   },
