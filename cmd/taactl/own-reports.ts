@@ -110,7 +110,13 @@ export async function ownNames(
   const [own] = (await connected.connection.call('ListSubscribers', {})).value.subscribers;
   const body = own === undefined || own.details.length === 0 ? null : await bodyOf(connected, own.details);
   const details = body === null ? null : decodeDetails(body);
-  const names = { issuer: report.cluster, subscriber: details?.name ?? report.subscriber, devices, notes };
+  const { reportIssuer } = (await connected.connection.call('GetStatus', {})).value;
+  const names = {
+    issuer: reportIssuer || report.cluster,
+    subscriber: details?.name ?? report.subscriber,
+    devices,
+    notes,
+  };
   return { names, language: details?.language ?? 'ja' };
 }
 

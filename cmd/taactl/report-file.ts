@@ -4,8 +4,11 @@ import type { MonthlyReport } from '../../src/report/core/format.js';
 import type { DerivedReport } from '../../src/report/derive.js';
 import { namesInLog } from '../../src/report/log-names.js';
 import { csvOf } from '../../src/report/rendering/csv.js';
+import { madeAt } from '../../src/report/rendering/figures.js';
+import { fontWarning } from '../../src/report/rendering/font.js';
 import { htmlOf } from '../../src/report/rendering/html.js';
 import type { Language } from '../../src/report/rendering/names.js';
+import { textOf } from '../../src/report/rendering/page.js';
 import { reportPage } from '../../src/report/rendering/report-page.js';
 import { subjectOf } from './moment-text.js';
 import type { Reports } from './report-log.js';
@@ -17,21 +20,29 @@ export interface FileWanted {
 }
 
 /** Names as they are now: a later record may have changed them. */
-export const namesIn = (log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> =>
-  namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+export async function namesIn(log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> {
+  const { names, language } = await namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+  return { names: { ...names, issuer: (await log.issuer()) || names.issuer }, language };
+}
+
+export interface Rendered {
+  readonly contents: Uint8Array | string;
+  /** What the file cannot show as it is; null if there is nothing. */
+  readonly warning: string | null;
+}
 
 export async function renderedReport(
   { report, hash, file }: Pick<DerivedReport, 'report' | 'hash' | 'file'>,
   findNames: () => ReturnType<typeof namesInLog>,
   { format, language, issuer }: FileWanted,
-): Promise<Uint8Array | string> {
-  if (format === 'cbor') return file;
+): Promise<Rendered> {
+  if (format === 'cbor') return { contents: file, warning: null };
   const found = await findNames();
   const names = { ...found.names, issuer: issuer ?? found.names.issuer };
   const spoken = language ?? found.language;
-  if (format === 'csv') return csvOf(report, hash, names, spoken);
+  if (format === 'csv') return { contents: csvOf(report, hash, names, spoken), warning: null };
   const page = reportPage(report, hash, names, spoken);
-  if (format === 'html') return htmlOf(page);
+  if (format === 'html') return { contents: htmlOf(page), warning: null };
   const { pdfOf } = await import('../../src/report/rendering/pdf.js');
-  return pdfOf(page, Number(report.log.time / 1_000_000n) - report.content.period.offsetTo * 1_000);
+  return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)) };
 }

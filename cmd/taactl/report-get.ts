@@ -7,7 +7,7 @@ import { formatMonth } from '../../src/time/month.js';
 import type { Genesis } from '../../src/verify/genesis.js';
 import { CliError, exitCodes } from './outcome.js';
 import { ownNames, ownReport, type WantedReport } from './own-reports.js';
-import type { FileWanted } from './report-file.js';
+import type { FileWanted, Rendered } from './report-file.js';
 import { reportsIn, type ReportRecord, type Reports } from './report-log.js';
 import type { Connected } from './settings.js';
 
@@ -50,9 +50,8 @@ export const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash
 export const fileNameOf = ({ subscriber, month }: WantedReport, number: number, format: string): string =>
   `report-${subscriber.replace(/[^\w.-]/g, '_')}-${formatMonth(month)}-${number}.${format}`;
 
-interface Obtained {
+interface Obtained extends Rendered {
   readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
-  readonly contents: Uint8Array | string;
   /** What signs these contents, if anything does. */
   readonly receipt: Uint8Array | null;
 }
@@ -67,8 +66,8 @@ export async function fromLog(log: Reports, wanted: WantedReport, as: FileWanted
       : { file, hash: reportHash(file), report: decodeReport(file) };
   if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
   const { namesIn, renderedReport } = await import('./report-file.js');
-  const contents = await renderedReport(derived, () => namesIn(log, derived.report), as);
-  return { record, contents, receipt: null };
+  const rendered = await renderedReport(derived, () => namesIn(log, derived.report), as);
+  return { record, ...rendered, receipt: null };
 }
 
 export async function fromNode(
@@ -81,6 +80,6 @@ export async function fromNode(
   const { bytes: file, hash, receipt } = record;
   const report = decodeReport(file);
   const { renderedReport } = await import('./report-file.js');
-  const contents = await renderedReport({ report, hash, file }, () => ownNames(connected, report), as);
-  return { record, contents, receipt: as.format === 'cbor' ? receipt : null };
+  const rendered = await renderedReport({ report, hash, file }, () => ownNames(connected, report), as);
+  return { record, ...rendered, receipt: as.format === 'cbor' ? receipt : null };
 }

@@ -15,6 +15,8 @@ export interface Reports {
   readonly size: number;
   readonly upTo: (size: number) => ReportLog;
   readonly body: ReadBody;
+  /** The name under which the node mails reports; empty if it has none, and for a copied directory. */
+  readonly issuer: () => Promise<string>;
   /** A file as the nodes keep it; null where it cannot be had so. */
   readonly document: (hash: Uint8Array) => Promise<Uint8Array | null>;
 }
@@ -43,6 +45,7 @@ export async function reportsAt(connection: Connection): Promise<Reports> {
   const scanned = await reportsOf(reader);
   return {
     ...scanned,
+    issuer: async () => (await connection.call('GetStatus', {})).value.reportIssuer,
     upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
     // Whatever keeps it back, the report can still be derived.
     document: (hash) => fetchDocument(connection, hash).catch(() => null),
@@ -57,6 +60,7 @@ async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Pro
     size: await log.size(),
     upTo: (size) => scannedLog(read, size),
     document: () => Promise.resolve(null),
+    issuer: () => Promise.resolve(''),
     body: async (hash) => {
       try {
         return (await log.body(hash)).body;

@@ -4,11 +4,12 @@ import type { Order } from '../../src/authority/orders/index.js';
 import { equalBytes, hexOf } from '../../src/base/bytes.js';
 import { decodeReport } from '../../src/report/core/format.js';
 import { formatMonth, parseMonth, type Month } from '../../src/time/month.js';
+import type { VerifiedReport } from '../../src/verify/report-receipt.js';
 import { languages } from '../../src/authority/subscriber-details.js';
 import { command, group, needed, optional, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
-import { ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
+import { ownReport, ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
 import { derivedAgain, differs, fileNameOf, fromLog, fromNode, recordWanted } from './report-get.js';
 import { reportsIn, withReports } from './report-log.js';
 import {
@@ -110,12 +111,15 @@ const get = command(
         describe: 'of the file',
       })
       .option('language', { choices: languages, describe: "of the pages; default: the subscriber's" })
-      .option('issuer', optional('name of the Time Assessment Authority on the pages; default: the cluster'))
+      .option(
+        'issuer',
+        optional('name of the Time Assessment Authority on the pages; default: notices.issuer of the node'),
+      )
       .option('out', optional('new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory'))
       .option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = wantedIn(flags);
-    const { record, contents, receipt } = (await asksAsSubscriber(flags, session))
+    const { record, contents, receipt, warning } = (await asksAsSubscriber(flags, session))
       ? await withConnection(flags, session, (connected) =>
           fromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
         )
@@ -124,6 +128,7 @@ const get = command(
     const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
     const { writeTogether } = await import('../../src/operator/new-files.js');
     writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
+    if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
     printFields(session, flags, {
       file,
       ...(beside === null ? {} : { receipt: beside.file }),
@@ -135,7 +140,7 @@ const get = command(
 
 const verify = command(
   'verify <subscriber> <month>',
-  'derive a report from the log again, and compare it with the one on record, or with a file',
+  'derive a report from the log again and compare it with the one on record or a file; a subscriber verifies its receipt',
   (sub) =>
     sub
       .positional('subscriber', subscriber)
@@ -152,16 +157,16 @@ const verify = command(
       verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
       return;
     }
+    if (await asksAsSubscriber(flags, session)) {
+      await verifyAsSubscriber(flags, session, wanted, given?.bytes ?? null);
+      return;
+    }
     await withReports(flags, session, async (log) => {
       const record = await recordWanted(log, wanted);
       const derived = await derivedAgain(log, record);
       if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
       if (given !== null && !equalBytes(given.bytes, derived.file))
-        throw new CliError(
-          exitCodes.verificationFailed,
-          'REPORT_DIFFERS',
-          `${flags.file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(record.hash)}; taactl report get --format cbor writes that one`,
-        );
+        throw anotherFile(flags.file, record.hash);
       printFields(session, flags, {
         result: 'the log gives the report on record',
         sha256: hexOf(record.hash),
@@ -169,10 +174,49 @@ const verify = command(
         leaf: String(record.leaf),
         madeBy: record.node,
         confirmedBy: record.confirmedBy,
+        ...replacedBy(record, await recordWanted(log, { ...wanted, number: null })),
       });
     });
   },
 );
+
+const anotherFile = (file: string | undefined, onRecord: Uint8Array): CliError =>
+  new CliError(
+    exitCodes.verificationFailed,
+    'REPORT_DIFFERS',
+    `${file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(onRecord)}; taactl report get --format cbor writes that one`,
+  );
+
+/** A subscriber may not read the log, so a node gives the report with its receipt, and the receipt is verified. */
+const verifyAsSubscriber = (
+  flags: GlobalFlags & { readonly file?: string | undefined },
+  session: Session,
+  wanted: WantedReport,
+  given: Uint8Array | null,
+): Promise<void> =>
+  withConnection(flags, session, async (connected) => {
+    const signed = await ownReport(connected, wanted, () => trustedGenesis(connected, flags, session));
+    if (given !== null && !equalBytes(given, signed.bytes)) throw anotherFile(flags.file, signed.hash);
+    const newest = (await ownReports(connected, wanted.subscriber)).findLast(
+      (each) => each.month === signed.month,
+    );
+    printFields(session, flags, { ...signedFields(signed), ...replacedBy(signed, newest) });
+  });
+
+const signedFields = (signed: VerifiedReport) => ({
+  result: 'the cluster made and confirmed this report',
+  sha256: hexOf(signed.hash),
+  number: signed.number,
+  leaf: String(signed.leaf),
+  madeBy: signed.node,
+  confirmedBy: signed.confirmedBy,
+});
+
+/** A report that was corrected is still genuine, but whoever verifies it must learn that it no longer holds. */
+const replacedBy = (report: { readonly number: number }, newest: { readonly number: number } | undefined) =>
+  newest === undefined || newest.number <= report.number
+    ? {}
+    : { replaced: `no longer valid: report number ${newest.number} corrects it (taactl report get)` };
 
 function verifyByReceipt(
   flags: GlobalFlags,
@@ -185,15 +229,7 @@ function verifyByReceipt(
     required(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
   );
   const signed = requireSigned({ bytes, receipt }, wanted, trusted.genesis);
-  printFields(session, flags, {
-    result: 'the cluster made and confirmed this report',
-    sha256: hexOf(signed.hash),
-    number: signed.number,
-    leaf: String(signed.leaf),
-    madeBy: signed.node,
-    confirmedBy: signed.confirmedBy,
-    trustedGenesis: hexOf(trusted.hash),
-  });
+  printFields(session, flags, { ...signedFields(signed), trustedGenesis: hexOf(trusted.hash) });
 }
 
 /** @throws CliError usage */

@@ -26,7 +26,7 @@ export interface Found extends TaiInterval {
 
 export interface AuditRow {
   readonly device: string;
-  /** 1…n per device without a gap. */
+  /** Counts up for each device. It jumps at a recovery, so it is no count of audits. */
   readonly sequence: number;
   /** Of the record of the measurement: the serial number of its certificate. */
   readonly leaf: number;

@@ -130,14 +130,26 @@ export function decodeAudits(bytes: Uint8Array, device: string, inCommon: InComm
   const reader = new TableReader(bytes);
   const rows = rowsIn(reader.table(MEASURED_COLUMNS), device, inCommon);
   const facts = rows.map((row): AuditFact => ({ kind: 'measured', row }));
-  const first = rows[0]?.sequence ?? 0;
   eachEndIn(reader.table(ENDED_COLUMNS), inCommon, (sequence, end) => {
-    // The audits of a device are numbered without a gap.
-    const row = sequence < first ? undefined : rows[sequence - first];
-    if (row?.sequence === sequence) row.end = end;
+    const row = rowNumbered(rows, sequence);
+    if (row !== undefined) row.end = end;
     else facts.push({ kind: 'ended', device, sequence, end });
   });
   return facts;
+}
+
+/** Numbers ascend one by one, except that they jump at a recovery. */
+function rowNumbered(rows: readonly OpenRow[], sequence: number): OpenRow | undefined {
+  const expected = rows[sequence - (rows[0]?.sequence ?? 0)];
+  if (expected?.sequence === sequence) return expected;
+  for (let [low, high] = [0, rows.length]; low < high;) {
+    const middle = (low + high) >>> 1;
+    const row = rows[middle] as OpenRow;
+    if (row.sequence === sequence) return row;
+    if (row.sequence < sequence) low = middle + 1;
+    else high = middle;
+  }
+  return undefined;
 }
 
 const none: Column = new BigInt64Array();

@@ -1,24 +1,26 @@
 /**
- * What the log holds for each subscriber beside audits: reports, their notes, and the time-stamping units that its devices ever had.
+ * What the log holds for each subscriber beside audits: concerns, reports, their notes, and the time-stamping units that its devices ever had.
  * Replicated state forgets the older ones, and to search ten years takes long. So the history is searched once, when somebody first asks,
  * and from then on only for what is new.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap } from '../base/cbor.js';
+import type { Concern } from '../history/concerns/concern.js';
+import { ConcernLog, concernRecordTypes } from '../history/concerns/concern-log.js';
 import type { ConfirmedReport, HistoryDoor, HoldingsDoor, LogDoor } from '../rpc/doors.js';
 import { SEARCHED } from '../rpc/own-evidence.js';
 import { recordOf } from '../verify/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '../verify/report-receipt.js';
 import { RpcError } from '../wire/rpc-error.js';
 
-const types = ['report', 'reportConfirmed', 'reportNote', 'units'];
+const types = [...new Set(['report', 'reportConfirmed', 'reportNote', 'units', ...concernRecordTypes])];
 const POSITIONS = 10_000;
 /** How long a question waits for the search, which goes on without it. */
 const PATIENCE_MS = 3_000;
 
 export class Holdings implements HoldingsDoor {
-  readonly #log: Pick<LogDoor, 'size' | 'entries'>;
+  readonly #log: Pick<LogDoor, 'size' | 'entries' | 'body'>;
   readonly #history: Pick<HistoryDoor, 'records'>;
   /** By the leaf of their record. */
   readonly #unconfirmed = new Map<number, Omit<ConfirmedReport, 'confirmedBy' | 'confirmedLeaf'>>();
@@ -27,11 +29,12 @@ export class Holdings implements HoldingsDoor {
   readonly #notes = new Map<string, Uint8Array[]>();
   /** By device. */
   readonly #units = new Map<string, Uint8Array[]>();
+  readonly #concerns = new ConcernLog('all');
   /** Leaves before this one are taken in. */
   #read = 0;
   #searching: Promise<void> | null = null;
 
-  constructor(log: Pick<LogDoor, 'size' | 'entries'>, history: Pick<HistoryDoor, 'records'>) {
+  constructor(log: Pick<LogDoor, 'size' | 'entries' | 'body'>, history: Pick<HistoryDoor, 'records'>) {
     this.#log = log;
     this.#history = history;
   }
@@ -39,6 +42,23 @@ export class Holdings implements HoldingsDoor {
   async reports(subscriber: string): Promise<readonly ConfirmedReport[]> {
     await this.#current();
     return [...(this.#reports.get(subscriber) ?? [])].sort((a, b) => a.leaf - b.leaf);
+  }
+
+  async concerns(subscriber: string): Promise<readonly Concern[]> {
+    await this.#current();
+    // Before version 7 of the state machine only the lists of units say whose unit had a stolen key.
+    const { log: doubts } = this.#concerns.doubts;
+    for (const hash of doubts.unreadUnits()) doubts.keys.learnUnits(hash, await this.#bodyOrEmpty(hash));
+    return this.#concerns.of(subscriber);
+  }
+
+  async #bodyOrEmpty(hash: Uint8Array): Promise<Uint8Array> {
+    try {
+      return (await this.#log.body(hash)).bytes;
+    } catch (error) {
+      if (error instanceof RpcError && error.reason === 'NOT_FOUND') return new Uint8Array(0);
+      throw error;
+    }
   }
 
   async bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]> {
@@ -74,14 +94,13 @@ export class Holdings implements HoldingsDoor {
   /** Ascending. */
   async #placesUntil(end: number): Promise<readonly number[]> {
     const pages: (readonly number[])[] = [];
-    for (const type of types)
-      for (let start: number | null = this.#read; start !== null;) {
-        const question = { filter: { type }, start, end, limit: POSITIONS, newest: false };
-        const page: Awaited<ReturnType<HistoryDoor['records']>> = await this.#history.records(question);
-        pages.push(page.leaves);
-        start = page.next;
-      }
-    return pages.flat().sort((a, b) => a - b);
+    for (let start: number | null = this.#read; start !== null;) {
+      const question = { filter: { types }, start, end, limit: POSITIONS, newest: false };
+      const page: Awaited<ReturnType<HistoryDoor['records']>> = await this.#history.records(question);
+      pages.push(page.leaves);
+      start = page.next;
+    }
+    return pages.flat();
   }
 
   async #takeAt(index: number): Promise<void> {
@@ -95,18 +114,19 @@ export class Holdings implements HoldingsDoor {
 
   async #recordAt(index: number): Promise<CborMap> {
     const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);
-    return recordOf(leaf) ?? new Map();
+    return recordOf(kept(leaf)) ?? new Map();
   }
 
   #take(leaf: number, record: CborMap): void {
     const [type, details, document] = [record.get('type'), record.get('details'), record.get('document')];
     const report = readReportRecord(record);
     if (report !== null && document instanceof Uint8Array)
-      this.#unconfirmed.set(leaf, { ...report, hash: kept(report.hash), leaf, document: kept(document) });
+      this.#unconfirmed.set(leaf, { ...report, leaf, document });
     this.#confirm(leaf, record);
+    this.#concerns.add(leaf, record);
     if (!(details instanceof Uint8Array)) return;
-    if (type === 'units') add(this.#units, record.get('device'), kept(details));
-    if (type === 'reportNote') add(this.#notes, record.get('subscriber'), kept(details));
+    if (type === 'units') add(this.#units, record.get('device'), details);
+    if (type === 'reportNote') add(this.#notes, record.get('subscriber'), details);
   }
 
   #confirm(confirmedLeaf: number, record: CborMap): void {

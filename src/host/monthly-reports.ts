@@ -10,7 +10,7 @@ import { sha256 } from '../base/crypto.js';
 import type { NodeCore } from '../node/node.js';
 import type { CommandResult } from '../node/proposals.js';
 import { isTurnOf, reportTasks, type ReportTask } from '../node/report-turns.js';
-import { ReportDeriver, saysNothingNew, type DerivedReport, type ReportLog } from '../report/derive.js';
+import { ReportDeriver, type DerivedReport, type ReportLog } from '../report/derive.js';
 import type { NoReport } from '../report/core/month-reading.js';
 import { asked } from '../store/index.js';
 import { formatMonth } from '../time/month.js';
@@ -154,7 +154,7 @@ export const isToBeMade = (
   found: DerivedReport,
   task: ReportTask,
   before: Pick<ReportOnRecord, 'confirmed'> | undefined,
-): boolean => found.report.number === task.number && (before?.confirmed == null || !saysNothingNew(found));
+): boolean => found.report.number === task.number && (before?.confirmed == null || !found.saysNothingNew);
 
 /** Where nothing can be derived, whatever somebody reported is something else. */
 export const hashFound = (found: DerivedReport | NoReport): Uint8Array =>

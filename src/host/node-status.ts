@@ -16,7 +16,10 @@ const raftRoles = {
 } as const;
 
 /** What the host knows beside the core. */
-type HostStatus = Pick<StatusMessage, 'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings'>;
+type HostStatus = Pick<
+  StatusMessage,
+  'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings' | 'reportIssuer'
+>;
 
 export function nodeStatus(
   core: NodeCore,

@@ -109,6 +109,7 @@ async function serve(
     genesisFile: world.genesisBytes,
     storageEngine: world.store.identity.engine,
     sourceName: core.authority.policy().sourceName,
+    reportIssuer: config.notices.issuer,
     leapList: () => leap.list,
     certificateEnds: ends,
     disk,

@@ -39,6 +39,7 @@ export interface ServedNodeOptions {
   readonly genesisFile: Uint8Array;
   readonly storageEngine: string;
   readonly sourceName: string;
+  readonly reportIssuer: string | null;
   /** The node's own leap-seconds.list as it is used now. */
   readonly leapList: () => LeapTable;
   readonly certificateEnds: () => readonly CertificateEnd[];
@@ -254,6 +255,7 @@ export class ServedNode {
         impairments: [...this.impairments()],
         impairmentDetails: [...this.impairmentDetails()],
         storageEngine,
+        reportIssuer: this.#options.reportIssuer ?? '',
         warnings: [
           ...suspicions(this.#core.raft.status()),
           ...endWarnings(certificateEnds()),

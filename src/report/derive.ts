@@ -53,11 +53,9 @@ export interface DerivedReport {
   /** Hash of what it says, whatever its number. */
   readonly says: Uint8Array;
   readonly earlier: EarlierReport | null;
+  /** It says what the last report on this month says already, or differs from that only by its newer format. */
+  readonly saysNothingNew: boolean;
 }
-
-/** Whether it says what the last report on this month says already. */
-export const saysNothingNew = ({ says, earlier }: DerivedReport): boolean =>
-  earlier !== null && equalBytes(says, earlier.says);
 
 /** Derives reports on one month after the other. What they have in common is read once. */
 export class ReportDeriver {
@@ -74,18 +72,30 @@ export class ReportDeriver {
     const last = await log.leaf(log.size - 1);
     const named = { size: log.size, last: leafHash(last), time: timeOf(recordOf(last) ?? new Map()) };
     if (period === null || named.time < period.to) return 'NO_TIME';
-    const reading = new MonthReading(circumstances, subscriber, period);
+    const version = circumstances.versionAt(log.size);
+    const reading = new MonthReading(circumstances, subscriber, period, version);
     if (reading.devices.length === 0) return 'NO_DEVICES';
-    await log.audits(reading.devices, reading.window, (row) => reading.add(upTo(log.size, row)));
-    const report = reading.report(named, await this.#clocksOf(log, circumstances, period));
-    const file = encodeReport(report);
-    return {
-      report,
-      file,
-      hash: reportHash(file),
-      says: contentHash(report.content),
-      earlier: circumstances.earlier(subscriber),
-    };
+    const earlier = circumstances.earlier(subscriber);
+    // Only reports of one format can be compared by their hashes.
+    const inEarlierFormat =
+      earlier === null || earlier.version === version
+        ? null
+        : new MonthReading(circumstances, subscriber, period, earlier.version);
+    await log.audits(reading.devices, reading.window, (row) => {
+      const known = upTo(log.size, row);
+      reading.add(known);
+      inEarlierFormat?.add(known);
+    });
+    const clocks = await this.#clocksOf(log, circumstances, period);
+    const report = reading.report(named, clocks);
+    const [file, says] = [encodeReport(report), contentHash(report)];
+    const saysNothingNew =
+      earlier !== null &&
+      (inEarlierFormat === null
+        ? equalBytes(says, earlier.says)
+        : equalBytes(contentHash(inEarlierFormat.report(named, clocks)), earlier.says) &&
+          !hasLateConcern(reading, earlier));
+    return { report, file, hash: reportHash(file), says, earlier, saysNothingNew };
   }
 
   async #circumstancesOf(log: ReportLog, month: Month): Promise<Circumstances> {
@@ -116,6 +126,13 @@ export class ReportDeriver {
     return clocks;
   }
 }
+
+/**
+ * Whether something that only the newer format shows became known after the earlier report. A certificate in doubt always did: the state
+ * machine kept no doubts then. Its doubt may lie in the month before, and then shows only as a gap.
+ */
+const hasLateConcern = (reading: MonthReading, earlier: EarlierReport): boolean =>
+  reading.hasDoubtfulCertificates || reading.concerns.some(({ revised }) => revised >= earlier.size);
 
 /** One report. */
 export const deriveReport = (

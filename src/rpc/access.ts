@@ -51,6 +51,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.SubscriberService/ListSubscribers': subscribers,
     '/taa.v1.SubscriberService/ListNotices': subscribers,
     '/taa.v1.SubscriberService/GetNotice': subscribers,
+    '/taa.v1.SubscriberService/ListConcerns': subscribers,
     '/taa.v1.SubscriberService/ListDocuments': subscribers,
     '/taa.v1.SubscriberService/GetDocument': subscribers,
     '/taa.v1.SubscriberService/ListAudits': subscribers,

@@ -7,6 +7,7 @@ import type { Authority } from '../authority/api.js';
 import type { Audit, AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
 import type { SubscriberState } from '../authority/subscribers.js';
 import type { Letter } from '../node/letters.js';
+import type { Concern } from '../history/concerns/concern.js';
 import type { AuditQuestion } from '../history/past-audits.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
 import type { TrendQuestion, TrendStep } from '../history/trend.js';
@@ -78,7 +79,7 @@ export interface LogDoor {
   onAppend(listener: (size: number) => void): () => void;
 }
 
-/** What was recorded before, found without reading the log. Both reject with CATCHING_UP while the node prepares for it. */
+/** What was recorded before, found without reading the log. All reject with CATCHING_UP while the node prepares for it. */
 export interface HistoryDoor {
   /** @returns a ListAuditsResponse, encoded */
   audits(question: AuditQuestion): Promise<Uint8Array>;
@@ -101,6 +102,8 @@ export interface ConfirmedReport extends RecordedReport {
 export interface HoldingsDoor {
   /** In the order in which they were made. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
+  /** In the order in which they were recorded. */
+  concerns(subscriber: string): Promise<readonly Concern[]>;
   /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */
   bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
 }

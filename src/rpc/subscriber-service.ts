@@ -6,8 +6,11 @@
 import { noticeTime } from '../authority/outbox.js';
 import { EVERYBODY } from '../register/entry.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
+import type { Concern } from '../history/concerns/concern.js';
+import { NS_PER_S } from '../time/types.js';
 import { recordOf } from '../verify/audit-records.js';
 import { bytesOf, countOf, textOf } from '../wire/fields.js';
+import type { Concern as ConcernMessage } from '../wire/gen/taa/v1/Concern.js';
 import type { GetClockResponse } from '../wire/gen/taa/v1/GetClockResponse.js';
 import type { StoredDocument } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { SubscriberServiceDefinition } from '../wire/gen/taa/v1/SubscriberService.js';
@@ -30,8 +33,8 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
     };
   return unary<SubscriberServiceDefinition>(guard, {
     GetStatus: () => {
-      const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs } = admin.status();
-      return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs };
+      const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer } = admin.status();
+      return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
     },
     GetGenesis: () => ({ genesis: admin.genesis() }),
     GetClock: () => measuredClock(admin.clock()),
@@ -69,6 +72,11 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
       if (!(await isNoticeTo(doors, leaf, asker))) throw notTheirs('notice');
       const { topic, subject, text, values } = await admin.notice(leaf, asker.subscriber);
       return { topic, subject, text, values };
+    }),
+
+    ListConcerns: inTurn(async (_request, { subscriber }) => {
+      const all = await doors.holdings.concerns(subscriber);
+      return { concerns: currentOf(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
     }),
 
     ListDocuments: inTurn(async (_request, asker) => {
@@ -118,6 +126,32 @@ const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMes
       ...{ name, role, lastOffsetNs, lastUncertaintyNs, lastAgeNs },
     })),
 });
+
+const RECENT = 400n * 86_400n * NS_PER_S;
+const MAX_CONCERNS = 1_000;
+
+/** The limit drops open concerns last, so that a console never shows "All is well" because of it. */
+function currentOf(all: readonly Concern[], now: bigint): readonly Concern[] {
+  return all
+    .filter(
+      ({ open, until, reported }) =>
+        open || until === null || now - RECENT < (until > reported ? until : reported),
+    )
+    .sort((a, b) => Number(a.open) - Number(b.open) || a.leaf - b.leaf)
+    .slice(-MAX_CONCERNS)
+    .sort((a, b) => a.leaf - b.leaf);
+}
+
+function concernToProto(concern: Concern): ConcernMessage {
+  const { kind, device, node, site, number, cause, reason, open, withdrawn } = concern;
+  return {
+    ...{ kind, device, node, site, number, cause, reason, open, withdrawn },
+    leafIndex: concern.leaf,
+    sinceTaiNs: String(concern.since ?? 0n),
+    untilTaiNs: String(concern.until ?? 0n),
+    reportedTaiNs: String(concern.reported),
+  };
+}
 
 function requireSelf(named: string, { subscriber }: Asker): void {
   if (named !== '' && named !== subscriber) throw notTheirs('subscriber id');

@@ -16,6 +16,7 @@ function logOf() {
     /** The leaf that cannot be read. */
     missing: -1,
     size: () => leaves.length,
+    body: () => Promise.reject(new RpcError('NOT_FOUND')),
     entries: (start: number, count: number) => {
       log.read += count;
       return start === log.missing
@@ -24,7 +25,7 @@ function logOf() {
     },
   };
   const record = (fields: CborObject, node = 'n1'): number =>
-    leaves.push(encode({ v: 1, node, ...fields })) - 1;
+    leaves.push(encode({ v: 1, node, time: 0, ...fields })) - 1;
   return { log, record, holdings: new Holdings(log, fakeHistory(leaves)) };
 }
 

@@ -19,6 +19,7 @@ export function doorsOf({ core }: SmallNode): NodeDoors {
     genesisFile: new Uint8Array(),
     storageEngine: '',
     sourceName: '',
+    reportIssuer: null,
     leapList: () => {
       throw new Error('nobody asks');
     },

@@ -29,7 +29,14 @@ test('an uneventful month: everything certified, no gap, and the clocks of each 
   t.is(content.period.to, at('2026-12-01'));
   t.is(content.anomalies, 0);
   const [result] = content.devices;
-  t.deepEqual(result?.audits, { certified: 30, failed: 0, inconclusive: 0, voided: 0, waiting: 0 });
+  t.deepEqual(result?.audits, {
+    certified: 30,
+    inDoubt: 0,
+    failed: 0,
+    inconclusive: 0,
+    voided: 0,
+    waiting: 0,
+  });
   t.deepEqual(result?.gaps, []);
   t.deepEqual(result?.failures, []);
   t.is(result?.days.length, 30);

@@ -119,7 +119,11 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         },
       },
       history: fakeHistory(leaves),
-      holdings: { reports: () => Promise.resolve([]), bodies: () => Promise.resolve([]) },
+      holdings: {
+        reports: () => Promise.resolve([]),
+        concerns: () => Promise.resolve([]),
+        bodies: () => Promise.resolve([]),
+      },
       register: {
         entries: () => Promise.resolve([]),
         documents: () => Promise.resolve([]),

@@ -87,6 +87,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
         { notice: leafOf('stopOrder', device) },
       ],
     },
+    ListConcerns: { own: [[{}, 'stop']] },
     ListDocuments: {
       own: [
         [{}, 'practice statement'],

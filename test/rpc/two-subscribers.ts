@@ -92,6 +92,7 @@ export class TwoSubscribers extends AuditedDevice {
     Object.assign(doors.history, fakeHistory(leaves));
     const holdings = new Holdings(doors.log, doors.history);
     doors.holdings.reports = (subscriber) => holdings.reports(subscriber);
+    doors.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
     doors.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
     Object.assign(doors.register, this.#registerDoor());
     const { admin } = doors;

@@ -39,24 +39,31 @@ const NOBODY: readonly ConcernKind[] = [];
 export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKind[] } = {
   stopOrder: ['stop', 'hold'],
   stopRelease: ['stop', 'hold'],
-  credential: ['keySuspended', 'keyCompromised'],
-  keyCompromised: ['keyCompromised'],
+  credential: ['keySuspended', 'keyCompromised', 'doubt'],
+  keyCompromised: ['keyCompromised', 'doubt'],
+  clockTransition: ['doubt'],
   serviceSuspended: ['emergency', 'interruption'],
   serviceTerminated: ['termination'],
   serviceResumed: ['interruption', 'termination'],
-  interruption: ['emergency', 'interruption'],
+  interruption: ['emergency', 'interruption', 'termination'],
   incident: ['incident'],
   entryOpened: ['incident'],
   entryChanged: ['incident'],
   entryClosed: ['incident'],
-  recovery: ['recordsLost'],
+  recovery: ['recordsLost', 'doubt'],
   deregistration: ['stop', 'keySuspended', 'hold'],
+
+  // These cause no doubt, but they say who had a stolen key and from when the state machine keeps doubts.
+  units: ['doubt'],
+  issuerRenewed: ['doubt'],
+  membershipOrder: ['doubt'],
+  genesis: ['doubt'],
+  versionRaised: ['doubt'],
 
   // Audits and their terms. Notices, console and report have sections of their own for these.
   registration: NOBODY,
   devicePolicy: NOBODY,
   clusterPolicy: NOBODY,
-  units: NOBODY,
   measurement: NOBODY,
   confirmation: NOBODY,
   certificate: NOBODY,
@@ -67,7 +74,6 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
 
   // Clocks. One that leaves its accuracy opens an incident, which is a record of its own.
   clockComparison: NOBODY,
-  clockTransition: NOBODY,
   clockRelease: NOBODY,
   clockAnomaly: NOBODY,
   leapTable: NOBODY,
@@ -96,13 +102,9 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   reportNote: NOBODY,
 
   // The operation of the cluster. Where it affects subscribers, people open an incident that names them.
-  genesis: NOBODY,
-  versionRaised: NOBODY,
   sitePreference: NOBODY,
   person: NOBODY,
-  issuerRenewed: NOBODY,
   keyDestroyed: NOBODY,
-  membershipOrder: NOBODY,
   membershipChanged: NOBODY,
   membershipAttested: NOBODY,
   membershipAnomaly: NOBODY,

@@ -1,21 +1,30 @@
 /**
- * What a report needs besides the clocks and the audits of its month, from the beginning of the log on: policies, devices, sites, later
- * corrections, notes and earlier reports. These records are few, so that a log with an index by type is read in moments.
+ * What a report needs besides the clocks and the audits of its month, from the beginning of the log on: policies, devices, sites, concerns,
+ * later corrections, notes and earlier reports. These records are few, so that a log with an index by type is read in moments.
  */
 
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 import type { ClusterPolicy } from '../../authority/model.js';
 import { DEFAULT_AUDIT_POLICY, readClusterPolicy } from '../../authority/policy.js';
+import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { DevicesOnRecord, type DeviceOnRecord } from './devices-on-record.js';
-import type { Correction, MonthlyReport, ReportContent, Span, Standard } from './format.js';
+import {
+  reportVersionFor,
+  type Correction,
+  type MonthlyReport,
+  type ReportContent,
+  type ReportVersion,
+  type Span,
+  type Standard,
+} from './format.js';
 import { correctionsIn } from './later-corrections.js';
 
-/** The types of records that `Circumstances` reads, whenever they were made. */
-export const circumstantialTypes = [
+const ownTypes = [
   'genesis',
+  'versionRaised',
   'clusterPolicy',
   'registration',
   'deregistration',
@@ -29,7 +38,10 @@ export const circumstantialTypes = [
   'report',
 ] as const;
 
-type Circumstantial = (typeof circumstantialTypes)[number];
+type Circumstantial = (typeof ownTypes)[number];
+
+/** The types of records that `Circumstances` reads, whenever they were made. */
+export const circumstantialTypes: readonly string[] = [...new Set([...ownTypes, ...concernRecordTypes])];
 
 interface PolicySince {
   readonly since: TaiNs;
@@ -44,6 +56,9 @@ export interface EarlierReport {
   readonly hash: Uint8Array;
   /** Hash of what it says, see `contentHash`. */
   readonly says: Uint8Array;
+  /** It was derived from so many leaves. */
+  readonly size: number;
+  readonly version: ReportVersion;
 }
 
 export interface NoteOnRecord {
@@ -57,6 +72,9 @@ export interface NoteOnRecord {
 export class Circumstances {
   readonly month: Month;
   cluster = '';
+  readonly concerns = new ConcernLog('recorded');
+  /** The state machine versions, each with the leaf that put it in force. */
+  readonly #versions: { readonly leaf: number; readonly version: number }[] = [];
   readonly #devices = new DevicesOnRecord();
   readonly #policies: PolicySince[] = [];
   readonly #sites = new Map<string, string>();
@@ -71,7 +89,11 @@ export class Circumstances {
   /** Leaves in the order of the log. @throws CborError for a record that cannot be read */
   add(leaf: number, record: CborMap): void {
     const type = record.get('type') as Circumstantial;
+    this.concerns.add(leaf, record);
     switch (type) {
+      case 'versionRaised':
+        this.#versions.push({ leaf, version: new CborReader(record, `leaf ${leaf}`).uint('version') });
+        return;
       case 'genesis':
         this.#born(leaf, record);
         return;
@@ -101,7 +123,9 @@ export class Circumstances {
   }
 
   #born(leaf: number, record: CborMap): void {
-    this.cluster = new CborReader(record, `leaf ${leaf}`).text('cluster');
+    const reader = new CborReader(record, `leaf ${leaf}`);
+    this.cluster = reader.text('cluster');
+    this.#versions.push({ leaf, version: reader.uint('stateMachineVersion') });
     this.#policies.push(policyIn(leaf, record));
     this.#know(record, 'id');
   }
@@ -125,7 +149,21 @@ export class Circumstances {
       return;
     }
     const [number, hash, says] = [reader.uint('number'), reader.bytes('hash'), reader.bytes('says')];
-    this.#earlier.set(subscriber, { subscriber, number, leaf, hash, says });
+    const size = reader.uint('size');
+    this.#earlier.set(subscriber, {
+      subscriber,
+      number,
+      leaf,
+      hash,
+      says,
+      size,
+      version: this.versionAt(size),
+    });
+  }
+
+  /** The format of a report that is derived from so many leaves. */
+  versionAt(size: number): ReportVersion {
+    return reportVersionFor(this.#versions.findLast(({ leaf }) => leaf < size)?.version ?? 0);
   }
 
   /** Those that were registered before the month was over. */

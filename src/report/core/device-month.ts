@@ -3,9 +3,10 @@
 import type { AuditRow } from '../../history/audit-row.js';
 import { instantOf, reasonOf, resultOf, type AuditResult } from '../../history/audit-row.js';
 import { durNs, taiNs, type TaiNs } from '../../time/types.js';
+import { doubtsAbout, type Doubt } from '../../verify/doubts/doubt.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
 import { Extents } from './extent.js';
-import type { DeviceDay, DeviceReport, Failure, Results, Span, Standard } from './format.js';
+import type { DeviceDay, DeviceReport, Failure, ReportVersion, Results, Span, Standard } from './format.js';
 import { addSpan, within, without, type Spans } from './spans.js';
 
 /** So many failures and gaps are listed of a device; the rest is counted. A clock on the edge of its limit fails every other minute. */
@@ -28,13 +29,21 @@ const keys: Readonly<Record<AuditResult, keyof Results>> = {
 };
 
 type Counts = { -readonly [K in keyof Results]: Results[K] };
-const nothing = (): Counts => ({ certified: 0, failed: 0, inconclusive: 0, voided: 0, waiting: 0 });
+const nothing = (): Counts => ({
+  certified: 0,
+  inDoubt: 0,
+  failed: 0,
+  inconclusive: 0,
+  voided: 0,
+  waiting: 0,
+});
 
 type OpenFailure = Omit<{ -readonly [K in keyof Failure]: Failure[K] }, 'offset'> & {
   readonly extents: Extents;
 };
 
 export class DeviceMonth {
+  hasDoubtfulCertificates = false;
   readonly #device: DeviceOnRecord;
   readonly #period: Span;
   readonly #standards: readonly Standard[];
@@ -48,9 +57,18 @@ export class DeviceMonth {
   #anomalies = 0;
   #isAstray = false;
   readonly #certified: Span[] = [];
+  readonly #version: ReportVersion;
+  readonly #doubts: readonly Doubt[];
 
   /** @param standards by which it was ever judged */
-  constructor(device: DeviceOnRecord, period: Span, standards: readonly Standard[]) {
+  constructor(
+    device: DeviceOnRecord,
+    period: Span,
+    standards: readonly Standard[],
+    { version, doubts }: { readonly version: ReportVersion; readonly doubts: readonly Doubt[] },
+  ) {
+    this.#version = version;
+    this.#doubts = doubts;
     this.#device = device;
     this.#period = period;
     this.#standards = standards;
@@ -59,13 +77,21 @@ export class DeviceMonth {
   /** Also of audits before the period, whose certificates may reach into it. */
   add(row: AuditRow): void {
     const at = instantOf(row);
-    if (row.end?.kind === 'certified') this.#certify(at, row.recorded);
+    const isIssued = row.end?.kind === 'certified';
+    const isInDoubt = isIssued && this.#isInDoubt(row);
+    this.hasDoubtfulCertificates ||= isInDoubt;
+    if (isIssued && !isInDoubt) this.#certify(at, row.recorded);
     if (at < this.#period.from || at >= this.#period.to) return;
     const result = resultOf(row);
-    this.#count(row, at, keys[result]);
+    this.#count(row, at, isInDoubt ? 'inDoubt' : keys[result]);
     if (result === 'waiting') return;
     if (result === 'passed') [this.#current, this.#isAstray] = [null, false];
     else this.#fail(row, at, result);
+  }
+
+  #isInDoubt({ device, node, found, recorded }: AuditRow): boolean {
+    const measured = found ?? { earliest: recorded, latest: recorded };
+    return doubtsAbout(this.#doubts, { device, certificates: [{ node, measured }] }).length > 0;
   }
 
   /** A stop ends what was certified before it: only a new audit permits the device to go on. */
@@ -143,6 +169,18 @@ export class DeviceMonth {
     const existed = within({ from: registered, to: removed ?? this.#period.to }, this.#period);
     const stopped: Span[] = [];
     for (const { from, to } of stops) addSpan(stopped, { from, to: to ?? this.#period.to });
-    return existed === null ? [] : without(without([existed], stopped), this.#certified);
+    if (existed === null) return [];
+    if (this.#version === 1) return without(without([existed], stopped), this.#certified);
+    return without([existed], without(without(this.#certified, stopped), this.#doubtfulMoments()));
+  }
+
+  /** Some doubts apply to the moments of their period even where an earlier certificate, which is not in doubt, reaches into it. */
+  #doubtfulMoments(): Spans {
+    const { from, to } = this.#period;
+    const query = { device: this.#device.device, certificates: [], moment: { earliest: from, latest: to } };
+    const spans: Span[] = [];
+    for (const { since, until } of doubtsAbout(this.#doubts, query))
+      addSpan(spans, { from: since ?? from, to: until });
+    return spans;
   }
 }

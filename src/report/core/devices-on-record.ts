@@ -1,11 +1,11 @@
 /** What the log says of a device apart from its audits: whose it is, how it is judged, and when it was ordered to stop. */
 
-import type { CborMap, CborValue } from '../../base/cbor.js';
+import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 import type { AuditPolicy } from '../../authority/model.js';
 import { readAuditOverrides } from '../../authority/policy.js';
+import { carriedOut } from '../../history/concerns/devices.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { integerOf } from '../../verify/audit-records.js';
 
 export interface Stop {
   readonly order: number;
@@ -78,13 +78,6 @@ function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: Cbor
   const known = stops.find(({ order }) => order === extended);
   if (known === undefined) stops.push({ order: leaf, reason: reader.text('reason'), from, to: null });
   else if (from < known.from) known.from = from;
-}
-
-/** Since when a delayed stop certainly was in force; null if it was recorded at once, or nobody knows. */
-function carriedOut(happened: CborValue | undefined): TaiNs | null {
-  if (happened === undefined || !isMap(happened)) return null;
-  const [earliest, latest] = [integerOf(happened.get('earliest')), integerOf(happened.get('latest'))];
-  return earliest === null || latest === null || earliest <= 0n ? null : taiNs(latest);
 }
 
 function overridesIn(reader: CborReader): Partial<AuditPolicy> {

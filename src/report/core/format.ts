@@ -11,36 +11,65 @@ import { CborError, encode, type CborInput, type CborLimits, type CborObject } f
 import { decodeMap, readMap, type CborReader } from '../../base/cbor-reader.js';
 import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
 import { formatMonth, parseMonth, type Month } from '../../time/month.js';
-import { bytes, oneOf, orNull, text, uint, type Field, type Fields } from '../../verify/order-fields.js';
+import { bytes, oneOf, text, uint } from '../../verify/order-fields.js';
 
-/** A later version may say more, or compute differently. What was made under an earlier one stays as it is. */
-export const REPORT_VERSION = 1;
+/**
+ * Version 2 lists the subscriber's concerns, counts certificates in doubt apart, and counts the time of a stop as a gap. What was made
+ * under version 1 is derived and read as it was.
+ */
+export type ReportVersion = 1 | 2;
+
+/** Only from version 7 of the state machine on can every node derive version 2, and confirm it. */
+export const reportVersionFor = (stateMachineVersion: number): ReportVersion =>
+  stateMachineVersion < 7 ? 1 : 2;
+
 const KIND = 'taa monthly report';
 
 /** As large as a document can be (20 MB). */
 const LIMITS: CborLimits = { maxBytes: 20_000_000, maxDepth: 8 };
 
-const readMapping = <V extends object>(reader: CborReader, fields: Fields<V>): V =>
+/** As the fields of orders, but what a field holds can depend on the version of the format. */
+interface Field<T> {
+  readonly read: (reader: CborReader, key: string, version: ReportVersion) => T;
+  /** Undefined: this version does not have the field. */
+  readonly write: (value: T, version: ReportVersion) => CborInput | undefined;
+}
+
+type Fields<V> = { readonly [K in keyof V]: Field<V[K]> };
+
+const readMapping = <V extends object>(reader: CborReader, fields: Fields<V>, version: ReportVersion): V =>
   Object.fromEntries(
-    (Object.keys(fields) as (keyof V & string)[]).map((key) => [key, fields[key].read(reader, key)]),
+    (Object.keys(fields) as (keyof V & string)[]).map((key) => [key, fields[key].read(reader, key, version)]),
   ) as V;
 
-const writeMapping = <V extends object>(value: V, fields: Fields<V>): CborObject =>
+const writeMapping = <V extends object>(value: V, fields: Fields<V>, version: ReportVersion): CborObject =>
   Object.fromEntries(
-    (Object.keys(fields) as (keyof V & string)[]).map((key) => [key, fields[key].write(value[key])]),
+    (Object.keys(fields) as (keyof V & string)[]).map((key) => [key, fields[key].write(value[key], version)]),
   );
 
 const part = <V extends object>(fields: Fields<V>): Field<V> => ({
-  read: (reader, key) => reader.map(key, (inner) => readMapping(inner, fields)),
-  write: (value) => writeMapping(value, fields),
+  read: (reader, key, version) => reader.map(key, (inner) => readMapping(inner, fields, version)),
+  write: (value, version) => writeMapping(value, fields, version),
 });
 
 const list = <V extends object>(fields: Fields<V>): Field<readonly V[]> => ({
-  read: (reader, key) =>
-    reader.array(key, (value, path) => readMap(value, path, (inner) => readMapping(inner, fields))),
-  write: (values) => values.map((value) => writeMapping(value, fields)),
+  read: (reader, key, version) =>
+    reader.array(key, (value, path) => readMap(value, path, (inner) => readMapping(inner, fields, version))),
+  write: (values, version) => values.map((value) => writeMapping(value, fields, version)),
 });
 
+const orNull = <T>({ read, write }: Field<T>): Field<T | null> => ({
+  read: (reader, key, version) => (reader.value(key) === null ? null : read(reader, key, version)),
+  write: (value, version) => (value === null ? null : write(value, version)),
+});
+
+/** @param absent what a report of version 1 is taken to say */
+const sinceVersion2 = <T>({ read, write }: Field<T>, absent: NoInfer<T>): Field<T> => ({
+  read: (reader, key, version) => (version < 2 ? absent : read(reader, key, version)),
+  write: (value, version) => (version < 2 ? undefined : write(value, version)),
+});
+
+const flag: Field<boolean> = { read: (reader, key) => reader.bool(key), write: (value) => value };
 const int: Field<number> = { read: (reader, key) => reader.int(key), write: (value): CborInput => value };
 const integer: Field<bigint> = {
   read: (reader, key) => reader.int64(key),
@@ -78,6 +107,8 @@ const standard = {
 
 const results = {
   certified: count,
+  /** A certificate was issued, and a doubt applies to it. Version 1 counts these as certified. */
+  inDoubt: sinceVersion2(count, 0),
   /** The clock was outside the limit. */
   failed: count,
   inconclusive: count,
@@ -120,7 +151,7 @@ const device = {
   failures: list(failure),
   /** Further failures, which are counted but not listed. */
   moreFailures: count,
-  /** Times without a valid certificate, while the device was registered and not ordered to stop. */
+  /** Times without a valid certificate, while the device was registered. Version 1 leaves out the times of stops. */
   gaps: list(span),
   moreGaps: count,
   /** All gaps together. */
@@ -159,11 +190,29 @@ const correction = {
   uncertainty: orNull(integer),
 };
 
+/** A restriction, compromise or incident: see `Concern` in src/history/concerns/concern.ts. */
+const concern = {
+  kind: words,
+  leaf: count,
+  device: words,
+  node: words,
+  site: words,
+  number: count,
+  cause: words,
+  reason: words,
+  since: orNull(instant),
+  /** Null: it lasted beyond the month. */
+  until: orNull(instant),
+  reported: instant,
+  withdrawn: flag,
+};
+
 const content = {
   period: part({ ...span, /** TAI − UTC at both ends, seconds. */ offsetFrom: int, offsetTo: int }),
   source: part({ name: words, oid: words, policyOid: words }),
   standards: list(standard),
   anomalies: count,
+  concerns: sinceVersion2(list(concern), []),
   devices: list(device),
   clocks: list(clock),
   corrections: list(correction),
@@ -180,7 +229,13 @@ const report = {
   /** The report that this one corrects: its record, and the hash of its bytes. */
   replaces: orNull(part({ leaf: count, hash: digest })),
   /** The log that it was derived from: its number of leaves, and of the last one the RFC 6962 hash and the cluster time. */
-  log: part({ size: count, last: digest, time: instant }),
+  log: part({
+    size: count,
+    last: digest,
+    time: instant,
+    /** False: the log may hold causes of doubt that the state machine has not been told of. */
+    doubtsComplete: sinceVersion2(flag, false),
+  }),
   content: part(content),
 };
 
@@ -194,11 +249,16 @@ export type DeviceReport = ValueOf<typeof device>;
 export type ClockReport = ValueOf<typeof clock>;
 export type Correction = ValueOf<typeof correction>;
 export type ReportContent = ValueOf<typeof content>;
-export type MonthlyReport = ValueOf<typeof report>;
+export type ReportedConcern = ValueOf<typeof concern>;
+export type MonthlyReport = ValueOf<typeof report> & { readonly version: ReportVersion };
 
 /** The canonical bytes. */
 export const encodeReport = (value: MonthlyReport): Uint8Array =>
-  encode({ kind: KIND, v: REPORT_VERSION, ...writeMapping(value, report) });
+  encode({
+    kind: KIND,
+    v: value.version,
+    ...writeMapping<ValueOf<typeof report>>(value, report, value.version),
+  });
 
 /** @throws CborError */
 export const decodeReport = (file: Uint8Array): MonthlyReport =>
@@ -207,8 +267,9 @@ export const decodeReport = (file: Uint8Array): MonthlyReport =>
     'report',
     (reader) => {
       reader.oneOf('kind', [KIND]);
-      reader.version(REPORT_VERSION);
-      return readMapping(reader, report);
+      const version = reader.uint('v') === 1 ? 1 : 2;
+      reader.version(version);
+      return { version, ...readMapping(reader, report, version) };
     },
     LIMITS,
   );
@@ -217,4 +278,5 @@ export const decodeReport = (file: Uint8Array): MonthlyReport =>
 export const reportHash = (file: Uint8Array): Uint8Array => sha256(file);
 
 /** What a report says, whatever its number: a correction that says the same corrects nothing. */
-export const contentHash = (value: ReportContent): Uint8Array => sha256(encode(writeMapping(value, content)));
+export const contentHash = (value: Pick<MonthlyReport, 'content' | 'version'>): Uint8Array =>
+  sha256(encode(writeMapping(value.content, content, value.version)));

@@ -1,11 +1,13 @@
 /** Makes the report of one subscriber and month: the same from the same log, on every node and for every auditor. */
 
 import type { AuditRow } from '../../history/audit-row.js';
+import type { Concern } from '../../history/concerns/concern.js';
 import { durNs, taiNs, type DurNs } from '../../time/types.js';
 import type { Circumstances } from './circumstances.js';
 import { DeviceMonth } from './device-month.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
-import type { ClockReport, MonthlyReport, ReportContent, Span, Standard } from './format.js';
+import type { ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
+import { concernsOfMonth, reportedConcern } from './month-concerns.js';
 
 /** A measurement is on record within seconds. What comes later than this after the end of a month does not belong to it. */
 const LATE = 3_600_000_000_000n;
@@ -20,31 +22,57 @@ export type NoReport =
 export class MonthReading {
   readonly #circumstances: Circumstances;
   readonly #subscriber: string;
+  readonly #version: ReportVersion;
   readonly #period: ReportContent['period'];
   readonly #devices: ReadonlyMap<string, readonly [DeviceOnRecord, DeviceMonth]>;
   /** Measurements that were recorded in this span of cluster time count. */
   readonly window: Span;
+  /** Those of this month; none in version 1. */
+  readonly concerns: readonly Concern[];
 
   /** @param circumstances everything of their types up to the named leaf */
-  constructor(circumstances: Circumstances, subscriber: string, period: ReportContent['period']) {
+  constructor(
+    circumstances: Circumstances,
+    subscriber: string,
+    period: ReportContent['period'],
+    version: ReportVersion,
+  ) {
+    this.#version = version;
     this.#circumstances = circumstances;
     this.#subscriber = subscriber;
     this.#period = period;
     const ever = { from: taiNs(0n), to: taiNs(period.to + LATE) };
-    const known = circumstances.devicesOf(subscriber, period).map((device) => {
-      const standards = circumstances.standards(ever, device);
-      return { device, standards, month: new DeviceMonth(device, period, standards) };
-    });
+    const known = circumstances
+      .devicesOf(subscriber, period)
+      .map((device) => ({ device, standards: circumstances.standards(ever, device) }));
     const longest = known
       .flatMap(({ standards }) => standards)
       .reduce<DurNs>((most, { certificateLife: life }) => (life > most ? life : most), durNs(0n));
-    this.#devices = new Map(known.map(({ device, month }) => [device.device, [device, month]]));
     // A certificate from before the month may be valid in it.
     this.window = { from: taiNs(period.from - longest - LATE), to: ever.to };
+    const doubts =
+      version === 1
+        ? []
+        : circumstances.concerns.doubts.list.filter(({ until }) => until >= this.window.from - LATE);
+    this.#devices = new Map(
+      known.map(({ device, standards }) => [
+        device.device,
+        [device, new DeviceMonth(device, period, standards, { version, doubts })],
+      ]),
+    );
+    this.concerns =
+      version === 1
+        ? []
+        : concernsOfMonth(circumstances.concerns.of(subscriber), new Set(this.devices), period);
   }
 
   get devices(): readonly string[] {
     return [...this.#devices.keys()];
+  }
+
+  /** Among the audits that were added, those from before the month included. */
+  get hasDoubtfulCertificates(): boolean {
+    return [...this.#devices.values()].some(([, month]) => month.hasDoubtfulCertificates);
   }
 
   /** The audits of each device in the order of their numbers; others do no harm. */
@@ -54,16 +82,19 @@ export class MonthReading {
   }
 
   /** @param log the part of it that was read */
-  report(log: MonthlyReport['log'], clocks: readonly ClockReport[]): MonthlyReport {
+  report(log: Omit<MonthlyReport['log'], 'doubtsComplete'>, clocks: readonly ClockReport[]): MonthlyReport {
     const circumstances = this.#circumstances;
     const earlier = circumstances.earlier(this.#subscriber);
+    const doubtsComplete =
+      this.#version > 1 && circumstances.concerns.doubts.log.recorded?.unknownUntil === null;
     return {
+      version: this.#version,
       cluster: circumstances.cluster,
       subscriber: this.#subscriber,
       month: circumstances.month,
       number: (earlier?.number ?? 0) + 1,
       replaces: earlier === null ? null : { leaf: earlier.leaf, hash: earlier.hash },
-      log,
+      log: { ...log, doubtsComplete },
       content: this.#content(clocks),
     };
   }
@@ -81,6 +112,7 @@ export class MonthReading {
       source: circumstances.sourceAt(period),
       standards,
       anomalies: devices.reduce((sum, { anomalies }) => sum + anomalies, 0),
+      concerns: this.concerns.map((concern) => reportedConcern(concern, period)),
       devices,
       clocks,
       corrections: circumstances.corrections(),

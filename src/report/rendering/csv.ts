@@ -17,7 +17,7 @@ const columns = {
   from: { en: 'from_utc', ja: '開始（UTC）' },
   to: { en: 'to_utc', ja: '終了（UTC）' },
   certified: { en: 'certified', ja: '証明書発行' },
-  failed: { en: 'failed', ja: '規格外' },
+  failed: { en: 'failed', ja: '不合格' },
   inconclusive: { en: 'inconclusive', ja: '判定不能' },
   voided: { en: 'voided', ja: '取りやめ' },
   waiting: { en: 'waiting', ja: '結果待ち' },
@@ -29,7 +29,19 @@ const columns = {
   report: { en: 'report_sha256', ja: '報告書のSHA-256' },
 } as const;
 
-type Column = keyof typeof columns;
+/** Behind the others, and only for reports of version 2, so that a program finds every column where it was. */
+const laterColumns = {
+  inDoubt: { en: 'in_doubt', ja: '疑義あり' },
+  kind: { en: 'kind', ja: '種類' },
+  cause: { en: 'cause', ja: '原因' },
+  number: { en: 'number', ja: '番号' },
+  reported: { en: 'reported_utc', ja: '記録日時（UTC）' },
+  withdrawn: { en: 'withdrawn', ja: '取り下げ' },
+} as const;
+
+const titles = { ...columns, ...laterColumns };
+
+type Column = keyof typeof titles;
 type Row = Readonly<Partial<Record<Column, string>>>;
 
 /** Values of `about`: the same in every language, because programs read them. */
@@ -41,15 +53,15 @@ export function csvOf(
   names: ReportNames,
   language: Language,
 ): string {
-  const keys = Object.keys(columns) as Column[];
+  const keys = Object.keys(report.version === 1 ? columns : titles) as Column[];
   const lines = rowsOf(report, names).map((row) =>
     keys.map((key) => (key === 'report' ? hexOf(hash) : (row[key] ?? ''))),
   );
-  return csvText([keys.map((key) => columns[key][language]), ...lines]);
+  return csvText([keys.map((key) => titles[key][language]), ...lines]);
 }
 
 function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
-  const { devices, clocks, period } = report.content;
+  const { devices, clocks, concerns, period } = report.content;
   const utc = utcLabels(report);
   const row = (about: About, id: string, name: string, span: Span, more: Row): Row => ({
     ...{ about, id, name, from: utc(span.from), to: utc(span.to) },
@@ -85,11 +97,20 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
         ...range(day.offset),
       })),
     ]),
+    ...concerns.map(
+      ({ kind, cause, reason, number, device, node, site, since, until, reported, withdrawn }) => ({
+        ...{ about: 'concern', id: device || node, name: device === '' ? site : nameOf(names, device) },
+        ...{ from: since === null ? '' : utc(since), to: until === null ? '' : utc(until) },
+        ...{ kind, cause, reason, number: number === 0 ? '' : number.toString() },
+        ...{ reported: utc(reported), withdrawn: String(withdrawn) },
+      }),
+    ),
   ];
 }
 
-const counts = ({ certified, failed, inconclusive, voided, waiting }: Results): Row => ({
+const counts = ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): Row => ({
   certified: certified.toString(),
+  inDoubt: inDoubt.toString(),
   failed: failed.toString(),
   inconclusive: inconclusive.toString(),
   voided: voided.toString(),

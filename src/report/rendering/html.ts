@@ -43,7 +43,7 @@ dd { white-space: pre-line; }
 dt { color: ${colours.quiet}; padding-right: 7mm; }
 table { border-collapse: collapse; width: 100%; table-layout: fixed; font-size: 8.5pt; font-variant-numeric: tabular-nums; margin-bottom: 3mm; }
 thead { display: table-header-group; }
-th { text-align: left; font-weight: normal; color: ${colours.quiet}; background: ${colours.shade}; vertical-align: bottom; line-height: 1.3; }
+th { white-space: pre-line; text-align: left; font-weight: normal; color: ${colours.quiet}; background: ${colours.shade}; vertical-align: bottom; line-height: 1.3; }
 th, td { padding: 1.2mm 1.5mm; border-bottom: 1px solid ${colours.rule}; }
 td { vertical-align: top; }
 tr { break-inside: avoid; }

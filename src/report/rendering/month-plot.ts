@@ -3,6 +3,7 @@
 import type { Extent, Span } from '../core/format.js';
 import { colours } from './colours.js';
 import type { Drawing, Ink, Point, Shape } from './drawing.js';
+import { msText } from './figures.js';
 
 export interface DayValue {
   /** 1 … 31 */
@@ -24,10 +25,12 @@ export interface MonthPlot {
 
 const WIDTH = 500;
 /** Without the legend. */
-const HEIGHT = 147;
+const HEIGHT = 167;
 const LEGEND = 14;
 const LEFT = 46;
-const TOP = 12;
+/** Above and below the plot there is room for the values that lie beyond its axis. */
+const TOP = 22;
+const BELOW = 10;
 const PLOT_WIDTH = WIDTH - LEFT - 6;
 const PLOT_HEIGHT = 104;
 const SMALL = 7.5;
@@ -47,7 +50,7 @@ interface Scale {
 
 /**
  * Zero is always on it: it is what everything is compared with. At least ± 1 µs. A day on which the clock left its limit reaches beyond
- * the edge: otherwise nothing could be seen of the others.
+ * the edge, where its value is written: otherwise nothing could be seen of the others.
  */
 function scaleOf(values: readonly DayValue[]): Scale {
   let [low, high] = [-0.001, 0.001];
@@ -84,6 +87,8 @@ export function monthPlot(plot: MonthPlot): Drawing {
       ...valueAxis(scale),
       ...dayAxis(plot),
       ...plot.values.flatMap((value) => dayShapes(value, plot.days, scale)),
+      ...beyondAxis(plot, scale, 'highest'),
+      ...beyondAxis(plot, scale, 'lowest'),
       ...legendShapes(plot.legend),
     ],
   };
@@ -120,7 +125,7 @@ const middleOf = (day: number, days: number): number => LEFT + ((day - 0.5) / da
 
 function dayAxis({ days, dayName }: MonthPlot): readonly Shape[] {
   const shown = [1, 5, 10, 15, 20, 25, days];
-  const y = TOP + PLOT_HEIGHT + 12;
+  const y = TOP + PLOT_HEIGHT + BELOW + 12;
   return [
     ...shown.map((day) => text([middleOf(day, days), y], day.toString())),
     text([LEFT + PLOT_WIDTH / 2, y + 11], dayName),
@@ -144,6 +149,33 @@ function dayShapes({ day, offset, failed }: DayValue, days: number, scale: Scale
     ...(mean < scale.low || mean > scale.high ? [] : [dot]),
     ...mark,
   ];
+}
+
+/** Width of a label such as "↑ +2002.000 ms". */
+const LABEL = 70;
+
+/** Each day beyond one end of the axis gets an arrow. Of days too close together for a label each, the furthest has its value written. */
+function beyondAxis({ values, days }: MonthPlot, scale: Scale, end: 'highest' | 'lowest'): readonly Shape[] {
+  const sign = end === 'highest' ? 1 : -1;
+  const [limit, edge] = sign > 0 ? [scale.high, TOP] : [scale.low, TOP + PLOT_HEIGHT];
+  const beyond = values
+    .flatMap(({ day, offset }) => (offset === null ? [] : [{ x: middleOf(day, days), ns: offset[end] }]))
+    .filter(({ ns }) => sign * (Number(ns) / 1e6 - limit) > scale.step / 1e6)
+    .sort((a, b) => sign * Number(b.ns - a.ns));
+  const ink = { stroke: colours.failed, width: 1.1 };
+  const labelled: number[] = [];
+  return beyond.flatMap(({ x, ns }): readonly Shape[] => {
+    const arrow = [-4, 4].map((side) => line([x + side, edge + sign * 4], [x, edge - sign], ink));
+    const middle = Math.min(x, WIDTH - LABEL / 2);
+    if (labelled.some((other) => Math.abs(other - middle) < LABEL)) return arrow;
+    labelled.push(middle);
+    const label = `${sign > 0 ? '↑' : '↓'} ${msText(ns)} ms`;
+    const at: Point = [middle, sign > 0 ? edge - 12 : edge + BELOW];
+    return [
+      ...arrow,
+      { kind: 'text', at, text: label, size: SMALL, anchor: 'middle', colour: colours.failed },
+    ];
+  });
 }
 
 function legendShapes(legend: MonthPlot['legend']): readonly Shape[] {

@@ -34,6 +34,8 @@ export interface Page {
   /** On every sheet. */
   readonly foot: string;
   readonly pageNumber: (page: number, of: number) => string;
+  /** For the PDF, where its font lacks a character of the page. */
+  readonly fontNote: string;
 }
 
 const bidiControls = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
@@ -43,3 +45,10 @@ export const isolated = (name: string): string => `\u2068${name.replace(/[\u2066
 
 /** For places that know no directions. */
 export const withoutDirections = (text: string): string => text.replace(bidiControls, '');
+
+/** Every text of a page, in no order that means anything. */
+export const textOf = ({ addressee, issuer, blocks, foot }: Page): string =>
+  [addressee, issuer, foot, ...blocks.flatMap(textsIn)].join('\n');
+
+const textsIn = (block: Block): readonly string[] =>
+  'rows' in block ? block.rows.flat() : ['text' in block ? block.text : block.drawing.title];

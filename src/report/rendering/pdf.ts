@@ -1,13 +1,10 @@
 /** A report as PDF: A4, with the characters that it needs of a Japanese font. The same page gives the same file. */
 
-import { join } from 'node:path';
 import PDFDocument from 'pdfkit';
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';
-import { withoutDirections, type Block, type Column, type Page } from './page.js';
-
-/** BIZ UDPGothic, put there by the build. */
-const FONT = join(import.meta.dirname, 'BIZUDPGothic.ttf');
+import { FONT, missingInFont, printable } from './font.js';
+import { textOf, withoutDirections, type Block, type Column, type Page } from './page.js';
 
 const MARGIN = 46;
 const WIDTH = 595.28 - 2 * MARGIN;
@@ -18,6 +15,8 @@ const SMALL = 7.5;
 /** Line breaks are the only control characters that mean something on a sheet. */
 const plain = (text: string): string =>
   withoutDirections(text).replace(/[^\P{Cc}\n]|[\ufffe\uffff]|\p{Surrogate}/gu, ' ');
+
+const printed = (text: string): string => printable(plain(text));
 
 interface TextStyle {
   readonly size?: number;
@@ -50,6 +49,7 @@ export async function pdfOf(page: Page, made: number): Promise<Uint8Array> {
   });
   const sheets = new Sheets(document);
   sheets.head(page);
+  if (missingInFont(textOf(page)).length > 0) sheets.add({ kind: 'text', text: page.fontNote }, undefined);
   page.blocks.forEach((block, i) => sheets.add(block, page.blocks[i + 1]));
   sheets.foot(page);
   document.end();
@@ -76,12 +76,12 @@ class Sheets {
   }
 
   #heightOf(text: string, width: number, style: TextStyle = {}): number {
-    return this.#document.heightOfString(plain(text) || ' ', { width, ...this.#style(style) });
+    return this.#document.heightOfString(printed(text) || ' ', { width, ...this.#style(style) });
   }
 
   #text(text: string, x: number, y: number, width: number, style: TextStyle = {}): void {
     const options = { width, align: style.align ?? 'left', ...this.#style(style) };
-    this.#document.text(plain(text), x, y, options);
+    this.#document.text(printed(text), x, y, options);
   }
 
   #rule(y: number, colour: string = colours.rule, width = 0.5): void {
@@ -252,7 +252,7 @@ class Sheets {
         return;
       case 'text': {
         document.fontSize(shape.size).fillColor(shape.colour);
-        const text = plain(shape.text);
+        const text = printed(shape.text);
         const width = document.widthOfString(text);
         const back = shape.anchor === 'start' ? 0 : shape.anchor === 'end' ? width : width / 2;
         const [x, y] = shape.at;

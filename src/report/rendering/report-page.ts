@@ -3,7 +3,8 @@
 import { hexOf } from '../../base/bytes.js';
 import { formatMonth, daysOf } from '../../time/month.js';
 import { formatNs } from '../../time/length-text.js';
-import type { MonthlyReport, Results, Standard } from '../core/format.js';
+import type { ClockReport, MonthlyReport, Results, Standard } from '../core/format.js';
+import { concernAlerts, concernBlocks } from './concern-blocks.js';
 import { deviceBlocks, hasIncident } from './device-blocks.js';
 import {
   countText,
@@ -28,6 +29,7 @@ export interface Shown {
   /** SHA-256 of its bytes. */
   readonly hash: Uint8Array;
   readonly names: ReportNames;
+  readonly language: Language;
   readonly words: Words;
   readonly utc: ReturnType<typeof utcLabels>;
 }
@@ -39,7 +41,7 @@ export function reportPage(
   language: Language,
 ): Page {
   const words = wordsIn(language);
-  const shown: Shown = { report, hash, names, words, utc: utcLabels(report) };
+  const shown: Shown = { report, hash, names, language, words, utc: utcLabels(report) };
   const number = documentNumber(report);
   return {
     language,
@@ -52,7 +54,9 @@ export function reportPage(
     ],
     blocks: [
       ...correction(shown),
+      ...concernAlerts(shown),
       ...summary(shown),
+      ...concernBlocks(shown),
       ...results(shown),
       ...clocks(shown),
       ...later(shown),
@@ -62,6 +66,7 @@ export function reportPage(
     ],
     foot: `${number}   SHA-256 ${hexOf(hash)}`,
     pageNumber: words.page,
+    fontNote: words.fontNote,
   };
 }
 
@@ -89,6 +94,7 @@ function summary(shown: Shown): readonly Block[] {
     devices.reduce((total, device) => total + BigInt(of(device)), 0n);
   const all = sum(({ audits }) => Object.values(audits).reduce((total, count) => total + count, 0));
   const uncovered = sum((device) => device.uncovered);
+  const inDoubt = sum(({ audits }) => audits.inDoubt);
   const leap = period.offsetTo - period.offsetFrom;
   return [
     part(words.result),
@@ -101,7 +107,11 @@ function summary(shown: Shown): readonly Block[] {
         ...standardRows(content.standards, words.standard, shown),
         [words.anomalies, words.anomaliesOf(content.anomalies)],
         [words.audits, words.auditsOf(countText(all), countText(sum(({ audits }) => audits.certified)))],
-        [words.uncovered, uncovered === 0n ? words.none : lengthText(uncovered, words)],
+        ...(inDoubt === 0n ? [] : [[words.inDoubt, words.inDoubtOf(countText(inDoubt))] as const]),
+        [
+          report.version === 1 ? words.uncoveredUnstopped : words.uncovered,
+          uncovered === 0n ? words.none : lengthText(uncovered, words),
+        ],
       ],
     },
   ];
@@ -109,6 +119,7 @@ function summary(shown: Shown): readonly Block[] {
 
 function results({ report, names, words }: Shown): readonly Block[] {
   const { devices } = report.content;
+  const hasDoubts = devices.some(({ audits }) => audits.inDoubt > 0);
   return [
     part(words.devices),
     {
@@ -116,6 +127,7 @@ function results({ report, names, words }: Shown): readonly Block[] {
       columns: [
         { title: words.device, width: 24 },
         { title: words.certified, width: 13, right: true },
+        ...(hasDoubts ? [{ title: words.inDoubt, width: 11, right: true }] : []),
         { title: words.failed, width: 11, right: true },
         { title: words.undecided, width: 10, right: true },
         { title: words.range, width: 27, right: true },
@@ -124,6 +136,7 @@ function results({ report, names, words }: Shown): readonly Block[] {
       rows: devices.map(({ device, audits, offset, uncovered }) => [
         nameOf(names, device),
         countText(audits.certified),
+        ...(hasDoubts ? [countText(audits.inDoubt)] : []),
         countText(audits.failed),
         countText(othersOf(audits)),
         rangeText(offset, words),
@@ -136,6 +149,12 @@ function results({ report, names, words }: Shown): readonly Block[] {
 
 const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconclusive + voided + waiting;
 
+const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
+
+/** Whether a sample lies further out than the largest bound and the largest uncertainty together can explain. */
+const contradictsBound = ({ offset, bound, uncertainty }: ClockReport): boolean =>
+  offset !== null && (offset.highest > bound + uncertainty || offset.lowest < -(bound + uncertainty));
+
 function clocks({ report, words }: Shown): readonly Block[] {
   const { content, month } = report;
   const title = part(words.clocks);
@@ -146,24 +165,28 @@ function clocks({ report, words }: Shown): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.site, width: 12 },
-        { title: words.clock, width: 12 },
-        { title: words.comparisons, width: 12, right: true },
-        { title: words.mean, width: 13, right: true },
-        { title: words.taaRange, width: 25, right: true },
-        { title: words.bound, width: 16, right: true },
-        { title: words.exceeded, width: 11, right: true },
+        { title: words.clock, width: 15 },
+        { title: words.bound, width: 14, right: true },
+        { title: words.exceeded, width: 10, right: true },
+        { title: words.comparisons, width: 11, right: true },
+        { title: words.mean, width: 11, right: true },
+        { title: words.taaRange, width: 22, right: true },
+        { title: words.uncertainty, width: 17, right: true },
       ],
-      rows: content.clocks.map(({ site, node, comparisons, offset, bound, exceeded }) => [
-        site,
-        node,
+      rows: content.clocks.map(({ site, node, comparisons, offset, uncertainty, bound, exceeded }) => [
+        `${site} / ${node}`,
+        plusMinus(bound),
+        countText(exceeded),
         countText(comparisons),
         offset === null ? '' : msText(offset.mean),
         rangeText(offset, words),
-        `±${msText(bound).replace('+', '')}`,
-        countText(exceeded),
+        plusMinus(uncertainty),
       ]),
     },
+    paragraph(words.samplesText),
+    ...content.clocks
+      .filter(contradictsBound)
+      .map(({ site, node }): Block => ({ kind: 'notice', text: words.beyondBound(`${site} / ${node}`) })),
     ...content.clocks.map(({ site, node, days }): Block => {
       const plot = {
         title: words.plotOfClock(`${site} / ${node}`),
@@ -221,9 +244,12 @@ function details(shown: Shown): readonly Block[] {
 /** A hash is wider than a line. */
 const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${hexOf(hash.subarray(16))}`;
 
+const shellWord = (text: string): string =>
+  /^[\p{L}\p{N}_.@-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+
 function about({ report, hash, words }: Shown): readonly Block[] {
   const { replaces, log, subscriber, month, number } = report;
-  const command = `taactl report verify ${subscriber} ${formatMonth(month)} --number ${number}`;
+  const command = `taactl report verify ${shellWord(subscriber)} ${formatMonth(month)} --number ${number}`;
   return [
     part(words.about),
     paragraph(words.aboutText),
@@ -234,7 +260,7 @@ function about({ report, hash, words }: Shown): readonly Block[] {
         ...(replaces === null ? [] : [[words.replaces, halves(replaces.hash)] as const]),
         [words.log, words.logIs(countText(log.size))],
         [words.lastRecord, halves(log.last)],
-        [words.command, command],
+        [words.command, `${command}\n${words.commandText}`],
       ],
     },
   ];

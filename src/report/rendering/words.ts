@@ -28,7 +28,30 @@ const english = {
   audits: 'Audits',
   auditsOf: (total: string, certified: string): string => `${total}, of which ${certified} were certified`,
   uncovered: 'Time without a valid certificate',
+  uncoveredUnstopped: 'Time without a valid certificate, not counting stops',
   uncoveredShort: 'Gaps',
+  inDoubt: 'In doubt',
+  inDoubtOf: (count: string): string => `${count}, not counted as certified`,
+  inDoubtAre: (count: string): string => `Certificates in doubt: ${count}. They do not count as certified.`,
+  doubtsIncomplete:
+    'The Time Assessment Authority has not yet entered all earlier causes of doubt. If they affect this month, a correction will follow.',
+  concerns: 'Restrictions, stolen keys and incidents',
+  concernsAre: (kinds: readonly string[]): string => `In this month: ${kinds.join(', ')}.`,
+  times: (kind: string, count: string): string => `${kind.toLowerCase()} (${count})`,
+  concernsNotListed:
+    'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the devices.',
+  event: 'Event',
+  concerned: 'Concerns',
+  numbered: (title: string, number: number): string => `${title}, no. ${number}`,
+  withdrawn: (title: string): string => `Withdrawn: ${title}`,
+  unknown: 'unknown',
+  goesOn: 'beyond the month',
+  allDevices: 'all devices',
+  deviceCount: (count: string): string => `${count} devices`,
+  ofNode: (node: string): string => `node ${node}`,
+  ofSite: (site: string): string => `site ${site}`,
+  fontNote:
+    'A code such as [U+20BB7] stands for a character that the font of this PDF lacks. The HTML and CSV files show the character.',
   none: 'none',
   between: (first: string, last: string): string => `${first} to ${last}`,
   devices: 'Result for each device',
@@ -41,13 +64,19 @@ const english = {
   noValue: 'not measured',
   clocks: 'Clocks of the Time Assessment Authority',
   clocksText: (source: string): string =>
-    `Measured difference of the clock at each site from its references, traceable to ${source}.`,
-  site: 'Site',
+    `The clock at each site is compared with references that are traceable to ${source}. A sample is one such comparison.`,
+  samplesText:
+    'A single sample includes delays in the network, up to its uncertainty, so samples scatter more widely than the clock does. The ' +
+    'stated bound is the widest error that the clock claimed for itself, from many samples. A sample contradicts it only if it lies ' +
+    'beyond the bound and its own uncertainty together.',
+  beyondBound: (clock: string): string =>
+    `A sample of ${clock} lay beyond the stated bound and the uncertainty together. Please ask us about it.`,
+  uncertainty: 'Uncertainty of a sample [ms]',
   clock: 'Clock',
   comparisons: 'Samples',
-  taaRange: 'TAA - UTC(NICT) [ms]',
+  taaRange: 'Single samples:\nTAA - UTC(NICT) [ms]',
   mean: 'Mean [ms]',
-  bound: 'Stated bound [ms]',
+  bound: 'Stated bound of the clock [ms]',
   exceeded: 'Alarms',
   noClocks: 'No measurement of a clock is on record for this month.',
   corrections: 'Values known later',
@@ -67,11 +96,13 @@ const english = {
   registered: 'Registered',
   removed: 'Registration taken back',
   deviceAudits: 'Audits',
-  counted: ({ certified, failed, inconclusive, voided, waiting }: Results): string =>
+  counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): string =>
     `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
+    (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `, without an end yet ${countText(waiting)}`),
   plotOfDevice: 'TSA - UTC(NICT) on each day: range and mean',
-  plotOfClock: (clock: string): string => `${clock}: TAA - UTC(NICT) on each day: range and mean`,
+  plotOfClock: (clock: string): string =>
+    `${clock}: TAA - UTC(NICT) on each day: range of single samples, and mean`,
   dayOfMonth: 'day (UTC)',
   legendGap: 'no valid certificate',
   legendStop: 'ordered to stop',
@@ -92,6 +123,7 @@ const english = {
     'These pages show a report that is kept as a file of its own. Its SHA-256 is given below and in the audit log. Anybody who has the ' +
     'log can derive the same file from it.',
   command: 'To verify it',
+  commandText: 'The SHA-256 that this command prints must be the one above.',
   lastRecord: 'Hash of the last record',
   notDetailed: (count: string): string =>
     `${count} more devices have no page of their own; the CSV file covers all of them.`,
@@ -150,23 +182,51 @@ const japanese: Words = {
   audits: '監査回数',
   auditsOf: (total, certified) => `${total}回（うち証明書発行 ${certified}回）`,
   uncovered: '有効な証明書のない時間',
+  uncoveredUnstopped: '有効な証明書のない時間（停止指示中を除く）',
   uncoveredShort: '空白期間',
+  inDoubt: '疑義あり',
+  inDoubtOf: (count) => `${count}回（証明書発行の回数には含めていません）`,
+  inDoubtAre: (count) => `疑義のある時刻差証明書が${count}件あります。証明書発行の回数には含めていません。`,
+  doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
+  concerns: '制限・鍵の危殆化・障害',
+  concernsAre: (kinds) => `この月の事象：${kinds.join('、')}`,
+  times: (kind, count) => `${kind} ${count}件`,
+  concernsNotListed:
+    'この報告書は形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示は機器ごとのページにあります。',
+  event: '事象',
+  concerned: '対象',
+  numbered: (title, number) => `${title} 第${number}号`,
+  withdrawn: (title) => `【取り下げ】${title}`,
+  unknown: '不明',
+  goesOn: '翌月へ継続',
+  allDevices: '全機器',
+  deviceCount: (count) => `機器${count}台`,
+  ofNode: (node) => `ノード ${node}`,
+  ofSite: (site) => `拠点 ${site}`,
+  fontNote:
+    '[U+20BB7] のような表記は、このPDFのフォントにない文字を文字コードで示したものです。HTMLとCSVでは元の文字で表示されます。',
   none: 'なし',
   between: (first, last) => `${first} ～ ${last}`,
   devices: '機器ごとの監査結果',
   device: '機器',
   certified: '証明書発行',
-  failed: '規格外',
+  failed: '不合格',
   undecided: 'その他',
   range: 'TSA－UTC(NICT) [ms]',
   undecidedText: 'その他：判定不能、取りやめ、結果待ちの監査。',
   noValue: '測定なし',
   clocks: 'TAA時計の精度',
-  clocksText: (source) => `各拠点のTAA時計と、${source}にトレーサブルな基準との時刻差の測定値です。`,
-  site: '拠点',
+  clocksText: (source) => `各拠点のTAA時計は、${source}にトレーサブルな基準と繰り返し比較しています。`,
+  samplesText:
+    '個々の測定値には、測定の不確かさの範囲でネットワークの遅延が含まれるため、時計そのものの誤差よりも大きくばらつきます。' +
+    '保証限界は、多数の測定から求めた時計の誤差の上限（期間中の最大値）です。' +
+    '測定値が保証限界と矛盾するのは、保証限界に測定の不確かさを加えた範囲を超えた場合だけです。',
+  beyondBound: (clock) =>
+    `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。詳しくはお問い合わせください。`,
+  uncertainty: '測定の不確かさ [ms]',
   clock: '時計',
   comparisons: '測定回数',
-  taaRange: 'TAA－UTC(NICT) [ms]',
+  taaRange: '個々の測定値\nTAA－UTC(NICT) [ms]',
   mean: '平均 [ms]',
   bound: '保証限界 [ms]',
   exceeded: '警報回数',
@@ -187,15 +247,16 @@ const japanese: Words = {
   registered: '登録日時',
   removed: '登録の取り消し',
   deviceAudits: '監査回数',
-  counted: ({ certified, failed, inconclusive, voided, waiting }) =>
-    `証明書発行 ${countText(certified)}、規格外 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
+  counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }) =>
+    `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
+    (inDoubt === 0 ? '' : `、疑義あり ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `、結果待ち ${countText(waiting)}`),
   plotOfDevice: '日ごとの TSA－UTC(NICT)：範囲と平均',
-  plotOfClock: (clock) => `${clock}：日ごとの TAA－UTC(NICT)、範囲と平均`,
+  plotOfClock: (clock) => `${clock}：日ごとの TAA－UTC(NICT)、個々の測定値の範囲と平均`,
   dayOfMonth: '日（UTC）',
   legendGap: '有効な証明書なし',
   legendStop: '停止指示中',
-  legendFailed: '規格外の監査',
+  legendFailed: '不合格の監査',
   failures: '証明書を発行しなかった監査',
   from: '開始（UTC）',
   to: '終了（UTC）',
@@ -212,6 +273,7 @@ const japanese: Words = {
     'この書面は、単独のファイルとして保管している報告書を表示したものです。報告書のSHA-256を下に示します。同じ値が監査ログに記録されています。' +
     '監査ログがあれば、だれでも同じファイルを導き出して確認できます。',
   command: '検証コマンド',
+  commandText: '表示されるSHA-256が上の値と一致することを確認してください。',
   lastRecord: '最後の記録のハッシュ値',
   notDetailed: (count) =>
     `ほか${count}台の機器は、個別のページを省略しています。CSVファイルにはすべて記載しています。`,
@@ -225,7 +287,7 @@ const japanese: Words = {
   minutes: (value) => `${value}分`,
   seconds: (value) => `${value}秒`,
   reasons: {
-    failed: '時計が規格外',
+    failed: '時刻差が限度を超過',
     OFFSET_NOT_DECIDED: '規格値に近く判定できない',
     DELAY_TOO_LONG: '通信の遅延が大きい',
     TOO_FEW_SAMPLES: '機器から有効な応答がない',

@@ -131,6 +131,10 @@ export interface GetStatusResponse {
    * On the leader: why the ordered change of the members cannot be carried out; empty if it can.
    */
   'membershipProblem'?: (string);
+  /**
+   * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
+   */
+  'reportIssuer'?: (string);
 }
 
 export interface GetStatusResponse__Output {
@@ -259,4 +263,8 @@ export interface GetStatusResponse__Output {
    * On the leader: why the ordered change of the members cannot be carried out; empty if it can.
    */
   'membershipProblem': (string);
+  /**
+   * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
+   */
+  'reportIssuer': (string);
 }

@@ -28,6 +28,8 @@ import type { ListAuditsRequest as _taa_v1_ListAuditsRequest, ListAuditsRequest_
 import type { ListAuditsResponse as _taa_v1_ListAuditsResponse, ListAuditsResponse__Output as _taa_v1_ListAuditsResponse__Output } from '../../taa/v1/ListAuditsResponse.js';
 import type { ListClientsRequest as _taa_v1_ListClientsRequest, ListClientsRequest__Output as _taa_v1_ListClientsRequest__Output } from '../../taa/v1/ListClientsRequest.js';
 import type { ListClientsResponse as _taa_v1_ListClientsResponse, ListClientsResponse__Output as _taa_v1_ListClientsResponse__Output } from '../../taa/v1/ListClientsResponse.js';
+import type { ListConcernsRequest as _taa_v1_ListConcernsRequest, ListConcernsRequest__Output as _taa_v1_ListConcernsRequest__Output } from '../../taa/v1/ListConcernsRequest.js';
+import type { ListConcernsResponse as _taa_v1_ListConcernsResponse, ListConcernsResponse__Output as _taa_v1_ListConcernsResponse__Output } from '../../taa/v1/ListConcernsResponse.js';
 import type { ListDocumentsRequest as _taa_v1_ListDocumentsRequest, ListDocumentsRequest__Output as _taa_v1_ListDocumentsRequest__Output } from '../../taa/v1/ListDocumentsRequest.js';
 import type { ListDocumentsResponse as _taa_v1_ListDocumentsResponse, ListDocumentsResponse__Output as _taa_v1_ListDocumentsResponse__Output } from '../../taa/v1/ListDocumentsResponse.js';
 import type { ListNoticesRequest as _taa_v1_ListNoticesRequest, ListNoticesRequest__Output as _taa_v1_ListNoticesRequest__Output } from '../../taa/v1/ListNoticesRequest.js';
@@ -174,14 +176,14 @@ export interface SubscriberServiceClient extends grpc.Client {
   getReceipt(argument: _taa_v1_GetReceiptRequest, callback: grpc.requestCallback<_taa_v1_GetReceiptResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Only `cluster`, `laboratory`, `node`, `site`, `log_size` and `cluster_time_tai_ns`.
+   * Only `cluster`, `laboratory`, `node`, `site`, `log_size`, `cluster_time_tai_ns` and `report_issuer`.
    */
   GetStatus(argument: _taa_v1_GetStatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   GetStatus(argument: _taa_v1_GetStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   GetStatus(argument: _taa_v1_GetStatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   GetStatus(argument: _taa_v1_GetStatusRequest, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * Only `cluster`, `laboratory`, `node`, `site`, `log_size` and `cluster_time_tai_ns`.
+   * Only `cluster`, `laboratory`, `node`, `site`, `log_size`, `cluster_time_tai_ns` and `report_issuer`.
    */
   getStatus(argument: _taa_v1_GetStatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _taa_v1_GetStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
@@ -232,6 +234,23 @@ export interface SubscriberServiceClient extends grpc.Client {
   listClients(argument: _taa_v1_ListClientsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListClientsResponse__Output>): grpc.ClientUnaryCall;
   listClients(argument: _taa_v1_ListClientsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListClientsResponse__Output>): grpc.ClientUnaryCall;
   listClients(argument: _taa_v1_ListClientsRequest, callback: grpc.requestCallback<_taa_v1_ListClientsResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The restrictions, compromises and incidents that concern the subscriber: all that are open, and those of the last 400 days. A node
+   * that is still preparing its index answers CATCHING_UP.
+   */
+  ListConcerns(argument: _taa_v1_ListConcernsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  ListConcerns(argument: _taa_v1_ListConcernsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  ListConcerns(argument: _taa_v1_ListConcernsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  ListConcerns(argument: _taa_v1_ListConcernsRequest, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The restrictions, compromises and incidents that concern the subscriber: all that are open, and those of the last 400 days. A node
+   * that is still preparing its index answers CATCHING_UP.
+   */
+  listConcerns(argument: _taa_v1_ListConcernsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  listConcerns(argument: _taa_v1_ListConcernsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  listConcerns(argument: _taa_v1_ListConcernsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
+  listConcerns(argument: _taa_v1_ListConcernsRequest, callback: grpc.requestCallback<_taa_v1_ListConcernsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The documents of open entries of the register that subscribers may read, unless an entry is only about other subscribers.
@@ -328,7 +347,7 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   GetReceipt: grpc.handleUnaryCall<_taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse>;
   
   /**
-   * Only `cluster`, `laboratory`, `node`, `site`, `log_size` and `cluster_time_tai_ns`.
+   * Only `cluster`, `laboratory`, `node`, `site`, `log_size`, `cluster_time_tai_ns` and `report_issuer`.
    */
   GetStatus: grpc.handleUnaryCall<_taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse>;
   
@@ -346,6 +365,12 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
    * The subscriber's devices.
    */
   ListClients: grpc.handleUnaryCall<_taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse>;
+  
+  /**
+   * The restrictions, compromises and incidents that concern the subscriber: all that are open, and those of the last 400 days. A node
+   * that is still preparing its index answers CATCHING_UP.
+   */
+  ListConcerns: grpc.handleUnaryCall<_taa_v1_ListConcernsRequest__Output, _taa_v1_ListConcernsResponse>;
   
   /**
    * The documents of open entries of the register that subscribers may read, unless an entry is only about other subscribers.
@@ -378,6 +403,7 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>
   ListAudits: MethodDefinition<_taa_v1_ListAuditsRequest, _taa_v1_ListAuditsResponse, _taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse__Output>
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
+  ListConcerns: MethodDefinition<_taa_v1_ListConcernsRequest, _taa_v1_ListConcernsResponse, _taa_v1_ListConcernsRequest__Output, _taa_v1_ListConcernsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
   ListNotices: MethodDefinition<_taa_v1_ListNoticesRequest, _taa_v1_ListNoticesResponse, _taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse__Output>
   ListSubscribers: MethodDefinition<_taa_v1_ListSubscribersRequest, _taa_v1_ListSubscribersResponse, _taa_v1_ListSubscribersRequest__Output, _taa_v1_ListSubscribersResponse__Output>

@@ -1,0 +1,81 @@
+/** A restriction, compromise or incident as the log shows it. The kinds are listed in src/authority/concerns/table.ts. */
+
+import type { ConcernKind } from '../../authority/concerns/table.js';
+import type { RecordType } from '../../authority/records.js';
+import type { CborMap } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import type { TaiNs } from '../../time/types.js';
+
+export interface Concern {
+  readonly kind: ConcernKind;
+  /** Of the record that began it. */
+  readonly leaf: number;
+  /** Empty unless it is about one device, one node or one site. */
+  readonly device: string;
+  readonly node: string;
+  readonly site: string;
+  /** The number by which people name an incident or a doubt; 0 for the other kinds. */
+  readonly number: number;
+  /** A code from src/authority/concerns/titles.ts, or empty. */
+  readonly cause: string;
+  /** The reason in the order that began it, as the notice gives it, or empty. */
+  readonly reason: string;
+  /** Null: nobody knows. It lies in the future for an interruption that is only announced. */
+  readonly since: TaiNs | null;
+  /** Null: it has not ended. */
+  readonly until: TaiNs | null;
+  readonly reported: TaiNs;
+  /** It applies now. A doubt does so until it is withdrawn, although its period is over. */
+  readonly open: boolean;
+  /** It was called off, withdrawn, or closed as a mistake. */
+  readonly withdrawn: boolean;
+  /** Leaf of the last record that changed what it says about the past. An ordinary end does not. */
+  readonly revised: number;
+}
+
+/** A concern while the log is read. One that names a device belongs to the subscriber of that device, whatever `audience` says. */
+export type Tracked = { -readonly [K in Exclude<keyof Concern, 'kind'>]: Concern[K] } & {
+  audience: readonly string[] | 'all';
+};
+
+export interface LogRecord {
+  readonly leaf: number;
+  readonly type: RecordType;
+  readonly time: TaiNs;
+  readonly map: CborMap;
+  readonly fields: CborReader;
+}
+
+/** Follows the concerns of one kind. It is given the records that the table lists for that kind, in the order of the log. */
+export interface ConcernReader {
+  add(record: LogRecord): void;
+  all(): Iterable<Tracked>;
+}
+
+/** An open concern that begins with this record. */
+export const begunBy = (
+  { leaf, time }: Pick<LogRecord, 'leaf' | 'time'>,
+  more: Partial<Tracked>,
+): Tracked => ({
+  leaf,
+  audience: 'all',
+  device: '',
+  node: '',
+  site: '',
+  number: 0,
+  cause: '',
+  reason: '',
+  since: time,
+  until: null,
+  reported: time,
+  open: true,
+  withdrawn: false,
+  revised: leaf,
+  ...more,
+});
+
+export function end(concern: Tracked | undefined, time: TaiNs): void {
+  if (concern === undefined || concern.until !== null) return;
+  concern.until = time;
+  concern.open = false;
+}

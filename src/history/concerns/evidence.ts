@@ -1,0 +1,101 @@
+/** What makes evidence unreliable: stolen keys, and the doubts that src/verify/doubts derives from them and from other causes. */
+
+import { hexOf } from '../../base/bytes.js';
+import { taiNs } from '../../time/types.js';
+import { isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
+import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
+import { begunBy, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+
+/**
+ * `recorded`: the doubts that the state machine holds. They follow from the records alone, so a report that uses them can be derived again.
+ * `all`: also those from before version 7 that nobody has entered yet. Some of these follow from detached bodies.
+ */
+export type DoubtScope = 'recorded' | 'all';
+
+export class Doubts implements ConcernReader {
+  readonly log = new DoubtsInLog();
+  readonly #scope: DoubtScope;
+  /** The record that gave each doubt its present form. A doubt is replaced whenever it changes. */
+  readonly #revised = new WeakMap<Doubt, number>();
+
+  constructor(scope: DoubtScope) {
+    this.#scope = scope;
+  }
+
+  add({ leaf, map }: LogRecord): void {
+    const before = this.log.recorded;
+    this.log.inspect(leaf, map);
+    const after = this.log.recorded;
+    if (after === before) return;
+    for (const doubt of after?.doubts ?? []) if (!this.#revised.has(doubt)) this.#revised.set(doubt, leaf);
+  }
+
+  get list(): readonly Doubt[] {
+    return this.#scope === 'all' ? this.log.doubts() : (this.log.recorded?.doubts ?? []);
+  }
+
+  /** One for each device that a doubt names, so that no subscriber learns of another's. */
+  all(): readonly Tracked[] {
+    return this.list.flatMap((doubt) => {
+      const { id, cause, since, until, reported, devices } = doubt;
+      const [node, withdrawn, revised] = [
+        doubt.node ?? '',
+        isWithdrawn(doubt),
+        this.#revised.get(doubt) ?? id,
+      ];
+      const said = { number: id, cause, node, since, until, open: !withdrawn, withdrawn, revised };
+      return (devices.length === 0 ? [''] : devices).map((device) =>
+        begunBy({ leaf: id, time: reported }, { ...said, device }),
+      );
+    });
+  }
+}
+
+/** The report of a stolen key. It stands even if its doubt is withdrawn, because the key stays refused. */
+export class StolenKeys implements ConcernReader {
+  readonly #doubts: Doubts;
+  /** Keys of devices and nodes in use. Only a doubt says whose unit had a key, or which node had one earlier. */
+  readonly #refused: { readonly key: string; readonly concern: Tracked }[] = [];
+  /** By the leaf of the report. */
+  readonly #reasons = new Map<number, string>();
+
+  constructor(doubts: Doubts) {
+    this.#doubts = doubts;
+  }
+
+  add(record: LogRecord): void {
+    const { type, leaf, time, map, fields } = record;
+    if (type === 'credential' && fields.text('change') !== 'compromised') return;
+    const key = hexOf(fields.bytes('spki'));
+    const since = fields.has('since') ? taiNs(fields.int64('since')) : null;
+    const first = { leaf: fields.optionalUint('extends') ?? leaf, time };
+    const refuse = (whose: Partial<Tracked>): void =>
+      void this.#refused.push({ key, concern: begunBy(first, { since, ...whose }) });
+    this.#reasons.set(leaf, fields.text('reason'));
+    if (type === 'credential') {
+      refuse({ cause: 'deviceKey', device: fields.text('device') });
+      return;
+    }
+    // Before version 7 only this second record says since when the key of a device was stolen.
+    for (const known of this.#refused) if (known.key === key) known.concern.since ??= since;
+    if (map.get('issuing') === true) refuse({ cause: 'nodeKey', node: fields.text('holder') });
+  }
+
+  all(): readonly Tracked[] {
+    const ofDoubts = this.#doubts.all().filter(({ cause }) => cause.endsWith('Key'));
+    const byReport = new Map(
+      [...this.#refused.map(({ concern }) => concern), ...ofDoubts].map((concern) => [
+        `${concern.leaf} ${concern.cause} ${concern.device}`,
+        concern,
+      ]),
+    );
+    return Array.from(byReport.values(), (concern) => ({
+      ...concern,
+      number: 0,
+      reason: this.#reasons.get(concern.leaf) ?? '',
+      until: concern.reported,
+      open: false,
+      withdrawn: false,
+    }));
+  }
+}

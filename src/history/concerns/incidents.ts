@@ -1,0 +1,63 @@
+/** The incidents of the register. Their texts and the reason for closing them are for the staff, and are not read here. */
+
+import { EVERYBODY, readFields, type EntryFields } from '../../register/entry.js';
+import type { IncidentCause } from '../../register/incidents.js';
+import { taiNs } from '../../time/types.js';
+import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+
+/** Before version 7 of the state machine these named no subscriber if their cause was announced to all of them. */
+const announcedToAll: readonly string[] = ['emergencyStop', 'clockOutOfTolerance'] satisfies IncidentCause[];
+
+export class Incidents implements ConcernReader {
+  readonly #byNumber = new Map<number, Tracked>();
+
+  add(record: LogRecord): void {
+    const { type, leaf, time, fields } = record;
+    if (type === 'incident') {
+      const [cause, named] = [fields.text('cause'), readFields(fields)];
+      const isOfAll = named.subscribers?.length === 0 && announcedToAll.includes(cause);
+      this.#open(
+        record,
+        fields.uint('entry'),
+        cause,
+        isOfAll ? { ...named, subscribers: [EVERYBODY] } : named,
+      );
+    } else if (type === 'entryOpened') {
+      const entries = fields.maps('entries', (entry) => ({
+        kind: entry.text('kind'),
+        named: readFields(entry),
+      }));
+      entries.forEach(({ kind, named }, i) => {
+        if (kind === 'incident') this.#open(record, fields.uint('first') + i, '', named);
+      });
+    } else {
+      const known = this.#byNumber.get(fields.uint('entry'));
+      if (known === undefined) return;
+      if (type === 'entryChanged') {
+        change(known, fields.map('change', readFields), leaf);
+        return;
+      }
+      end(known, time);
+      if (fields.text('outcome') === 'mistaken') [known.withdrawn, known.revised] = [true, leaf];
+    }
+  }
+
+  #open(record: LogRecord, number: number, cause: string, named: Partial<EntryFields>): void {
+    const incident = begunBy(record, { number, cause, audience: [] });
+    change(incident, named, record.leaf);
+    this.#byNumber.set(number, incident);
+  }
+
+  all(): Iterable<Tracked> {
+    return this.#byNumber.values();
+  }
+}
+
+function change(incident: Tracked, { since, subscribers, sites }: Partial<EntryFields>, leaf: number): void {
+  if (since !== undefined) incident.since = taiNs(since ?? incident.reported);
+  // Nobody who was named can be taken off again, so an empty list changes nothing.
+  if (subscribers !== undefined && subscribers.length > 0)
+    incident.audience = subscribers.includes(EVERYBODY) ? 'all' : subscribers;
+  if (sites !== undefined) incident.site = sites.join(', ');
+  if (since !== undefined || subscribers !== undefined) incident.revised = leaf;
+}

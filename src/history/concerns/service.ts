@@ -1,0 +1,69 @@
+/** What happens to the service: interruptions, its end, and the loss of records. */
+
+import { taiNs } from '../../time/types.js';
+import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+
+type ServiceKind = 'emergency' | 'interruption' | 'termination';
+
+export class Interruptions implements ConcernReader {
+  readonly #wanted: ServiceKind;
+  /** By the leaf of the order. */
+  readonly #all = new Map<number, Tracked>();
+
+  constructor(wanted: ServiceKind) {
+    this.#wanted = wanted;
+  }
+
+  add(record: LogRecord): void {
+    const { type, time, leaf, fields } = record;
+    if (type === 'serviceSuspended' || type === 'serviceTerminated') {
+      this.#ordered(record);
+      return;
+    }
+    const known = this.#all.get(fields.uint('service'));
+    if (known === undefined) return;
+    if (type === 'interruption') {
+      if (fields.text('change') === 'began') known.open = true;
+      else end(known, time);
+    } else if (!known.open) {
+      // It was called off before it began.
+      [known.until, known.withdrawn, known.revised] = [known.since, true, leaf];
+    }
+  }
+
+  #ordered(record: LogRecord): void {
+    const { type, time, leaf, fields } = record;
+    const from = fields.has('from') ? taiNs(fields.int64('from')) : null;
+    const kind = type === 'serviceTerminated' ? 'termination' : from === null ? 'emergency' : 'interruption';
+    if (kind !== this.#wanted) return;
+    const { of, name } = fields.map('scope', (scope) => ({ of: scope.text('of'), name: scope.text('name') }));
+    const concern = begunBy(record, {
+      audience: of === 'subscriber' ? [name] : 'all',
+      device: of === 'device' ? name : '',
+      site: of === 'site' ? name : '',
+      reason: fields.text('reason'),
+      since: from ?? time,
+      open: false,
+    });
+    this.#all.set(leaf, concern);
+  }
+
+  all(): Iterable<Tracked> {
+    return this.#all.values();
+  }
+}
+
+/** The period between the last surviving record and a recovery. Before version 7 of the state machine the record does not say it. */
+export class LostRecords implements ConcernReader {
+  readonly #all: Tracked[] = [];
+
+  add(record: LogRecord): void {
+    if (!record.fields.has('at')) return;
+    const at = taiNs(record.fields.int64('at'));
+    this.#all.push(begunBy(record, { until: at, reported: at, open: false }));
+  }
+
+  all(): Iterable<Tracked> {
+    return this.#all;
+  }
+}
