@@ -100,6 +100,12 @@ export class ApprovalsInLog {
         this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
 
+  /** A recovery ends every order that waits. */
+  overtakeAll(): void {
+    for (const [leaf, proposal] of this.#proposals)
+      if (proposal.ended === null) this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
+  }
+
   /** @returns what is wrong with the record that an order ended without effect, or null */
   lapse(record: CborMap, { proposal }: Moment): string | null {
     const leaf = record.get('proposal');

@@ -84,7 +84,7 @@ export class DevicesInLog {
   #noticeTaken(reader: CborReader): string | null {
     const device = reader.text('device');
     const said = {
-      notice: reader.uint('notice'),
+      notice: reader.optionalUint('number') ?? reader.uint('notice'),
       statement: reader.bytes('statement'),
       signature: reader.bytes('signature'),
     };

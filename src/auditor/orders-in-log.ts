@@ -27,6 +27,7 @@ import type { Genesis } from '../verify/genesis.js';
 import { isSignedBy, type SignedOrder } from '../verify/orders.js';
 import { personNamed, type People, type Person } from '../verify/people.js';
 import { ApprovalsInLog, faultOfSignatures, type Moment } from './approvals-in-log.js';
+import { isOfHold } from './recoveries-in-log.js';
 import { ServiceInLog } from './service-in-log.js';
 
 const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
@@ -62,6 +63,9 @@ export class OrdersInLog {
   inspect(leaf: LeafIndex, type: string, record: CborMap, people: People): string | null {
     const isOfService = this.#service.follow(leaf, type, record);
     if (isOfService !== null) return isOfService.fault;
+    // Checked in ./recoveries-in-log.ts: such a record follows from a recovery, or from the order before it.
+    if (isOfHold(type, record)) return null;
+    if (type === 'recovery' && this.#version >= 7) this.#approvals.overtakeAll();
     const approvals = this.#version < 6 ? null : (this.#policy.approvals ?? null);
     const moment = this.#approvals.momentOf(record, people, approvals);
     if (type === 'orderLapsed') return this.#approvals.lapse(record, moment);

@@ -2,7 +2,7 @@
  * What a whole log must satisfy beyond its hashes, checked leaf by leaf in order: it begins with the birth from the
  * trusted genesis, every record can be read, every certificate verifies and belongs to an earlier measurement, the
  * audited device signed its readings, every order is signed by a person who could give it, and each device's audits are
- * numbered 1…n, and each that passed has one certificate or voiding by its deadline.
+ * numbered 1…n with a gap only at a recovery, and each that passed has one certificate or voiding by its deadline.
  *
  * Memory grows with the number of devices and of audits under way, not with the log.
  */
@@ -34,6 +34,7 @@ import { IssuersInLog } from './issuers-in-log.js';
 import { MembersInLog } from './members-in-log.js';
 import { StandingsInLog } from './standings-in-log.js';
 import { OrdersInLog } from './orders-in-log.js';
+import { RecoveriesInLog } from './recoveries-in-log.js';
 import { RegisterInLog } from './register-in-log.js';
 import { rememberingVerifier } from '../base/known-signatures.js';
 import { bodyFields } from './record-view.js';
@@ -88,6 +89,7 @@ export class RecordChecks {
   readonly #devices: DevicesInLog;
   readonly #standings: StandingsInLog;
   readonly #orders: OrdersInLog;
+  readonly #recoveries: RecoveriesInLog;
   readonly #register = new RegisterInLog();
   readonly #issuers = new IssuersInLog();
   readonly #alarming: AlarmingRecord[] = [];
@@ -108,6 +110,7 @@ export class RecordChecks {
     this.#devices = new DevicesInLog(genesis);
     this.#standings = new StandingsInLog(genesis);
     this.#orders = new OrdersInLog(genesis);
+    this.#recoveries = new RecoveriesInLog(genesis);
     this.#certificateVerifier = rememberingVerifier(nodeVerifier);
     const { leaves } = birthAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
     this.#first = leaves[0] as Uint8Array;
@@ -169,11 +172,13 @@ export class RecordChecks {
 
   #signed(index: LeafIndex, type: string, map: CborMap): string | null {
     const standing = this.#standings.inspect(type, map);
+    const recovery = this.#recoveries.inspect(index, type, map);
     this.#issuers.inspect(type, map);
     return (
       this.#orders.inspect(index, type, map, this.#members.people) ??
       this.#devices.inspect(type, map) ??
       this.#register.inspect(index, type, map) ??
+      recovery ??
       standing
     );
   }
@@ -239,10 +244,11 @@ export class RecordChecks {
     const record = readMeasurementRecord(leaf);
     const deadline = deadlineIn(map);
     if (record === null || deadline === null) return 'the measurement record cannot be read';
-    const expected = (this.#sequences.get(record.device) ?? 0) + 1;
+    const last = this.#sequences.get(record.device) ?? 0;
+    const expected = this.#recoveries.nextAudit(last);
     this.#sequences.set(record.device, record.sequence);
     if (record.sequence < expected || (this.#isWhole && record.sequence > expected)) {
-      return `audit ${record.sequence} of ${record.device} follows audit ${expected - 1}`;
+      return `audit ${record.sequence} of ${record.device} follows audit ${last}`;
     }
     // A failed or inconclusive audit ends with this record.
     if (record.judgement.verdict === 'pass') {

@@ -14,6 +14,7 @@ import type { TaiInterval, TaiNs } from '../time/types.js';
 import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
 import type { MembershipStep } from '../verify/membership-chain.js';
 import type { FormerMember, Member, Membership } from '../verify/membership.js';
+import type { RecoveryView } from './recovery/history.js';
 import type { RegisterState } from './register-state.js';
 import type { ReportsState } from './reports.js';
 import type { People } from '../verify/people.js';
@@ -202,6 +203,14 @@ export interface Authority {
   subscribers(): ReadonlyMap<string, SubscriberState>;
   /** Of the last 30 days, newest first. @param subscriber null: to anybody */
   notices(subscriber: string | null, most: number): readonly Notice[];
+  /** The number under which SDKs and mail servers know the notice at this leaf. It differs from the leaf after a recovery. */
+  noticeNumber(leaf: LeafIndex): number;
+  /** Oldest first. */
+  recoveries(): readonly RecoveryView[];
+  /** The leaf of the newest recovery if it was made before version 7, so that nodes must enforce its hold; otherwise null. */
+  unenforcedRecovery(): LeafIndex | null;
+  /** Whether this statement approves an order that was proposed before such a recovery. */
+  approvesEndedOrder(statement: Uint8Array): boolean;
   stateMachineVersion(): number;
   /** The program version that a node reported at its last start. */
   programOf(node: string): { readonly version: string; readonly supports: number } | undefined;

@@ -1,6 +1,6 @@
 /**
  * The life of an audit: measured → confirmed → issued, or an outcome without a certificate. Invariants of this file:
- * the audits of a device are numbered 1…n without a gap; each has exactly one outcome; a request leads to exactly one
+ * the audits of a device are numbered 1…n, without a gap except at a recovery; each has exactly one outcome; a request leads to exactly one
  * audit; a certificate is accepted only if it states the committed facts and is signed with the registered key of the
  * node that measured.
  */
@@ -17,6 +17,7 @@ import { memberInForce } from './members.js';
 import { isSpent } from './spent-keys.js';
 import type { Audit, AuditOutcome, Device, Judgement, MeasurementFacts, PolicyTerms } from './model.js';
 import { encodeAuditPolicy } from './policy.js';
+import { nextAudit } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import {
   MAX_SESSIONS,
@@ -125,7 +126,7 @@ function recordMeasurement(turn: Turn, entry: DeviceState, facts: MeasurementFac
   const { device } = entry;
   const policy = policyFor(state.policy, device);
   const judgement = judgeFor(state, entry, facts);
-  const sequence = device.lastSequence + 1;
+  const sequence = nextAudit(state.recoveries, device.lastSequence);
   const leaf = turn.record('measurement', {
     ...factsBody(facts),
     sequence,

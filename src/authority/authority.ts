@@ -37,6 +37,8 @@ import { applyConfiguration } from './member-changes.js';
 import { isSpent } from './spent-keys.js';
 import { everMember, knownMember, memberInForce, policyAt, stepsAt, viewOf } from './members.js';
 import type { Audit, Device, Judgement, MeasurementFacts } from './model.js';
+import { recoveriesIn, unenforcedRecovery } from './recovery/history.js';
+import { noticeNumber } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal, type RefusalReason } from './refusals.js';
 import { areSealedBy, isSealedBy, isSealedLately, needsSeal, openTogether, type Together } from './seal.js';
 import { orderedStop } from './signed-orders.js';
@@ -48,7 +50,7 @@ import { newestNotices, textKey } from './outbox.js';
 import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-run.js';
 import { mailboxOf } from './subscribers.js';
 import { RecordTooLong, Turn, type AuthorityDeps } from './turn.js';
-import { waitingAfter, waitingIn } from './waiting-view.js';
+import { approvesEndedOrder, waitingAfter, waitingIn } from './waiting-view.js';
 
 export type { AuthorityDeps } from './turn.js';
 
@@ -293,6 +295,22 @@ class StateMachine implements Authority {
 
   notices(subscriber: string | null, most: number): ReturnType<Authority['notices']> {
     return newestNotices(this.#state.outbox, subscriber, most);
+  }
+
+  noticeNumber(leaf: LeafIndex): number {
+    return noticeNumber(this.#state.recoveries, leaf);
+  }
+
+  recoveries(): ReturnType<Authority['recoveries']> {
+    return recoveriesIn(this.#state);
+  }
+
+  unenforcedRecovery(): LeafIndex | null {
+    return unenforcedRecovery(this.#state);
+  }
+
+  approvesEndedOrder(statement: Uint8Array): boolean {
+    return approvesEndedOrder(this.#state, statement);
   }
 
   stateMachineVersion(): number {

@@ -45,6 +45,7 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     spentKeys: new Map(),
     backups: new Map(),
     interruptions: [],
+    recoveries: [],
     uncovered: 1,
     lastBoundary: taiNs(0n),
   };

@@ -26,13 +26,14 @@ import {
 import { factsBody, readFacts } from './measurement-facts.js';
 
 export function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
-  const { subscriber, identity, credentials, policy, stop, lastSequence, standing } = device;
+  const { subscriber, identity, credentials, policy, stop, held, lastSequence, standing } = device;
   return {
     subscriber,
     identity,
     credentials: credentialsBody(credentials),
     policy: policyBody(policy),
     stop: stop === null ? null : { ...stop },
+    held,
     lastSequence,
     standing: standing && { ...standing },
     sessions: sessions.map(({ id, node, lastRequest }) => ({ id, node, lastRequest })),
@@ -80,6 +81,7 @@ export function readDevice(reader: CborReader, id: string): DeviceState {
     credentials: reader.maps('credentials', readCredential, MAX_CREDENTIALS),
     policy: reader.map('policy', readAuditOverrides),
     stop: orNull(reader, 'stop', readStop),
+    ...(reader.optionalBool('held') === true ? { held: true } : {}),
     lastSequence: reader.uint('lastSequence'),
     standing: reader.optionalMap('standing', readStanding),
   };
@@ -107,6 +109,7 @@ const readStop = (reader: CborReader): Stop => ({
   reason: reader.text('reason'),
   acknowledgedLeaf: leafOrNull(reader, 'acknowledgedLeaf'),
   service: reader.optionalUint('service'),
+  recovery: reader.optionalUint('recovery'),
 });
 
 const readSession = (reader: CborReader): SessionState => ({

@@ -181,7 +181,7 @@ export interface Judgement {
 
 export interface Audit {
   readonly device: string;
-  /** 1…n per device without a gap. */
+  /** 1…n per device, without a gap except at a recovery (./recovery/numbers.ts). */
   readonly sequence: number;
   readonly node: string;
   /** Leaf of the measurement record: the certificate's serial number. */
@@ -209,8 +209,10 @@ export interface Stop {
   readonly leaf: LeafIndex;
   readonly reason: string;
   readonly acknowledgedLeaf: LeafIndex | null;
-  /** The interruption of the service that stopped the device (./service.ts); undefined: a stop order did. */
+  /** The interruption of the service that stopped the device (./service.ts). */
   readonly service?: LeafIndex | undefined;
+  /** The recovery whose hold this stop stands for (./recovery/hold.ts). */
+  readonly recovery?: LeafIndex | undefined;
 }
 
 export interface Credential {
@@ -241,6 +243,8 @@ export interface Device {
   /** Overrides of the cluster's audit policy. */
   readonly policy: Partial<AuditPolicy>;
   readonly stop: Stop | null;
+  /** From version 7 on: nobody has signed for the device since the last recovery. */
+  readonly held?: true | undefined;
   readonly lastSequence: number;
   /** Undefined while nothing has happened to it. */
   readonly standing?: Standing | undefined;

@@ -46,6 +46,7 @@ export const recordTypes = {
   clusterPolicy: info('evidence', 'The cluster’s policy was changed; the whole policy now in force.'),
   stopOrder: info('evidence', 'A device was ordered to stop issuing.'),
   stopRelease: info('evidence', 'A stop order was lifted.'),
+  holdRelease: info('evidence', 'People confirmed the staff and ended the hold on devices after a recovery.'),
   stopAcknowledgement: info('evidence', 'A device acknowledged a stop order; its signed statement.'),
   serviceSuspended: info('evidence', 'Somebody ordered an interruption of the service; the signed order.'),
   serviceTerminated: info('evidence', 'Somebody ordered that the service ends for good; the signed order.'),

@@ -27,6 +27,10 @@ export const refusalReasons = {
   STOP_UNKNOWN: 'No such stop order stands against the device.',
   ALREADY_STOPPED: 'A stop order already stands against the device.',
   NOT_STOPPED: 'No stop order stands against the device.',
+  DEVICE_HELD: 'The device is held since a recovery; release it with taactl recovery release first.',
+  NOT_HELD: 'None of these devices is held after a recovery.',
+  STAFF_CHANGED:
+    'The staff is no longer the one that the signer confirmed; run taactl recovery review and sign again.',
   SERVICE_SUSPENDED: 'The service of the site where the node stands is interrupted.',
   SERVICE_TERMINATED: 'The service ended for good.',
   NOTICE_TOO_SHORT:

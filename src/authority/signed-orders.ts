@@ -22,6 +22,7 @@ import {
   type Submitted,
 } from './orders/index.js';
 import { dateBackStop, isDated } from './orders/stop-client.js';
+import { isOrderedStop } from './recovery/hold.js';
 import { refuse, type CommandOutcome } from './refusals.js';
 import { MAX_STATEMENTS, nonceKey, type State, type StatementMemory } from './state.js';
 import type { Turn } from './turn.js';
@@ -77,7 +78,7 @@ export function orderedStop(
   const isNew = !state.statements.has(nonceKey(nonce));
   // Also true for an unknown device, which cannot be stopped either.
   const device = state.devices.get(order.device)?.device;
-  const stands = device === undefined || (device.stop !== null && device.stop.service === undefined);
+  const stands = device === undefined || (device.stop !== null && isOrderedStop(device.stop));
   if (cluster !== clusterId || !isNew || expires <= now.earliest || stands) return null;
   if (isTooLong(statement, now, state)) return null;
   return { device: order.device, reason: order.reason };

@@ -22,6 +22,7 @@ import { outboxBody, readOutbox } from './outbox-image.js';
 import { emptyOutbox } from './outbox.js';
 import { bornPeople } from './people.js';
 import { encodePolicy, readClusterPolicy } from './policy.js';
+import { readRecoveries, recoveriesBody } from './recovery/history.js';
 import { RegisterState } from './register-state.js';
 import { readReports, reportsBody } from './reports-image.js';
 import { bornReports } from './reports.js';
@@ -86,6 +87,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     waiting: state.people.waiting.size === 0 ? undefined : mapped(state.people.waiting, waitingBody),
     spentKeys: spentKeysBody(state.spentKeys),
     backups: backupsBody(state.backups),
+    recoveries: recoveriesBody(state.recoveries),
     uncovered: state.uncovered,
     lastBoundary: state.lastBoundary,
   });
@@ -187,6 +189,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     interruptions: reader.has('interruptions')
       ? reader.maps('interruptions', readInterruption, MAX_INTERRUPTIONS)
       : [],
+    recoveries: readRecoveries(reader),
     uncovered: reader.uint('uncovered'),
     lastBoundary: taiNs(reader.int64('lastBoundary')),
   };

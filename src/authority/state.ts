@@ -13,6 +13,7 @@ import type { MembersState } from './members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
 import type { Outbox } from './outbox.js';
 import type { PeopleState } from './people.js';
+import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
 import type { RegisterState } from './register-state.js';
 import type { ReportsState } from './reports.js';
@@ -141,6 +142,8 @@ export interface State {
   readonly backups: Backups;
   /** Of the service: planned, in force or final, in the order in which they changed. */
   interruptions: readonly Interruption[];
+  /** Those since state machine version 7, oldest first. */
+  recoveries: readonly Recovery[];
   /** Leaves since the last checkpoint boundary, and when that was. */
   uncovered: number;
   lastBoundary: TaiNs;

@@ -4,6 +4,7 @@ import type { LeafIndex } from '../audit/types.js';
 import { equalBytes } from '../base/bytes.js';
 import { isNoticeSigned } from '../verify/device-statements.js';
 import { noticesTo, type Notice, type Outbox } from './outbox.js';
+import { noticeLeaf } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import { keysInUse, type State } from './state.js';
 import type { Testimony } from './testimony.js';
@@ -99,13 +100,23 @@ export function acknowledgeNotice(turn: Turn, command: Of<'noticeAcknowledged'>)
   const device = state.devices.get(command.device)?.device;
   if (device === undefined) return refuse('DEVICE_UNKNOWN');
   const known = subscriberIn(state.outbox, device.subscriber);
-  if (command.notice < known.acknowledged) return accept(null);
-  const [owed] = noticesTo(state.outbox, device.subscriber, command.notice, 1);
-  if (owed?.leaf !== command.notice) return refuse('NOTICE_UNKNOWN');
+  const notice = noticeLeaf(state.recoveries, command.notice);
+  if (notice === null) return refuse('NOTICE_UNKNOWN');
+  if (notice < known.acknowledged) return accept(null);
+  const [owed] = noticesTo(state.outbox, device.subscriber, notice, 1);
+  if (owed?.leaf !== notice) return refuse('NOTICE_UNKNOWN');
   if (!isNoticeSigned(genesis.clusterId, command, keysInUse(device), deps.verifier))
     return refuse('NOT_SIGNED_BY_DEVICE');
-  const { notice, statement, signature } = command;
-  const leaf = turn.record('noticeAcknowledgement', { device: device.id, notice, statement, signature });
+  const { statement, signature } = command;
+  // The device signed the number, which differs from the leaf after a recovery.
+  const number = command.notice === notice ? undefined : command.notice;
+  const leaf = turn.record('noticeAcknowledgement', {
+    device: device.id,
+    notice,
+    number,
+    statement,
+    signature,
+  });
   state.outbox.subscribers.set(device.subscriber, { ...known, acknowledged: notice + 1 });
   return accept(leaf);
 }

@@ -165,7 +165,11 @@ const readers: {
     version: reader.uint('version'),
     note: reader.bytes('note', { max: MAX_NOTE_BYTES }),
   }),
-  recovery: (reader) => ({ kind: 'recovery', file: reader.bytes('file', { max: MAX_RECOVERY_BYTES }) }),
+  recovery: (reader, version) => ({
+    kind: 'recovery',
+    file: reader.bytes('file', { max: MAX_RECOVERY_BYTES }),
+    ...(version < 7 || !reader.has('at') ? {} : { at: readInstant(reader, 'at') }),
+  }),
   checkpoint: () => ({ kind: 'checkpoint' }),
   stateDigest: () => ({ kind: 'stateDigest' }),
   labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),

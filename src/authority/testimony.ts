@@ -164,8 +164,8 @@ export type Testimony =
   | ({ readonly kind: 'reportDerived' } & Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>)
   /** A published checkpoint that names membership `version`. */
   | { readonly kind: 'membershipAttested'; readonly version: number; readonly note: Uint8Array }
-  /** The file of `taad recover`, see src/verify/recovery.ts. */
-  | { readonly kind: 'recovery'; readonly file: Uint8Array }
+  /** The file of `taad recover`, see src/verify/recovery.ts. From version 7 on, `at` says when it was carried out. */
+  | { readonly kind: 'recovery'; readonly file: Uint8Array; readonly at?: TaiNs | undefined }
   /** Makes a checkpoint boundary at the present end of the tree; makes no record. */
   | { readonly kind: 'checkpoint' }
   /** Records the digest of the state as it was before this entry. */

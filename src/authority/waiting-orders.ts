@@ -173,6 +173,8 @@ export const endOvertaken = (turn: Turn, order: Order): void =>
 export const lapseWaiting = (turn: Turn): void =>
   end(turn, ({ until }) => (until <= turn.time ? 'EXPIRED' : null));
 
+export const endAllWaiting = (turn: Turn, why: Lapse): void => end(turn, () => why);
+
 function end(turn: Turn, why: (waiting: WaitingOrder) => Lapse | null): void {
   const { waiting } = turn.state.people;
   for (const [key, order] of [...waiting].sort(([, a], [, b]) => a.leaf - b.leaf)) {

@@ -24,6 +24,7 @@ import {
   type DataDirectory,
 } from '../store/index.js';
 import { taiFromDate } from '../time/leap-table.js';
+import { NS_PER_S } from '../time/types.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { CborError } from '../base/cbor.js';
 import { readCheckpoint } from '../verify/checkpoint.js';
@@ -32,6 +33,7 @@ import type { Genesis } from '../verify/genesis.js';
 import {
   decodeRecovery,
   decodeRecoveryOrder,
+  orderedAt,
   type Recovery,
   type RecoveryOrder,
 } from '../verify/recovery.js';
@@ -48,6 +50,7 @@ export type RecoveryErrorCode =
   | 'RECOVERY_ELSEWHERE'
   | 'RECOVERY_STALE'
   | 'RECOVERY_EXPIRED'
+  | 'RECOVERY_CLOCKS_DIFFER'
   | 'RECOVERY_DONE'
   | 'RECOVERY_NOT_ALLOWED';
 
@@ -60,6 +63,9 @@ export class RecoveryError extends Error {
     this.code = code;
   }
 }
+
+/** By how much the administrator's clock may be ahead of this host's. Unit: ns. */
+const CLOCK_TOLERANCE = 3_600n * NS_PER_S;
 
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;
@@ -101,7 +107,10 @@ export async function recover(configFile: string, recoveryFile: string): Promise
   return atRest(configFile, async (config, genesis, store, rest) => {
     const act = await fitting(recovery, config, genesis, store, rest);
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
-    const made = recoveryEntries(rest, file, self, genesis, new Uint8Array(randomBytes(16)));
+    const made = recoveryEntries(rest, file, self, genesis, {
+      nonce: new Uint8Array(randomBytes(16)),
+      now: taiFromDate(Date.now()),
+    });
     if (!made.ok) {
       const why = made.reason === 'RECOVERY_NOT_ALLOWED' ? made.detail : `${made.reason}: ${made.detail}`;
       throw new RecoveryError('RECOVERY_NOT_ALLOWED', `${recoveryFile}: ${why}`);
@@ -112,7 +121,8 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     return (
       `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
       'what only the lost nodes held is not among them. Start it, then order new members in (taactl node add); ' +
-      'certificates come again when a second one votes. The lost nodes must never run again\n'
+      'it is not ready until a second one votes. Every device is held until people release it: go on with taactl recovery review. ' +
+      'The lost nodes must never run again\n'
     );
   });
 }
@@ -138,7 +148,8 @@ async function fitting(
   store: DataDirectory,
   rest: LogAtRest,
 ): Promise<RecoveryOrder> {
-  const { cluster, expires, act } = orderIn(order.statement);
+  const { act, ...head } = orderIn(order.statement);
+  const { cluster, expires } = head;
   if (cluster !== genesis.clusterId) {
     throw new RecoveryError(
       'RECOVERY_ELSEWHERE',
@@ -170,6 +181,13 @@ async function fitting(
     throw new RecoveryError(
       'RECOVERY_EXPIRED',
       'the order has expired by this host’s clock; have it signed again',
+    );
+  }
+  // The numbers of later audits are derived from this host's clock, so a second clock has to agree with it.
+  if (orderedAt(head) - now > CLOCK_TOLERANCE) {
+    throw new RecoveryError(
+      'RECOVERY_CLOCKS_DIFFER',
+      'by this host’s clock the order is signed in the future; set the clock here and on the administrator’s machine, and have it signed again',
     );
   }
   return act;

@@ -213,6 +213,8 @@ export class ServedNode {
             connected: core.isConnected(device.id),
             lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
             lastResults: lastResultsOf(core.authority, device),
+            held: core.isHeld(device.id),
+            reportedStop: core.reportedStop(device.id),
           })),
       checkOrder: (order) => core.authority.checkOrder(order),
       policy: () => core.authority.policy(),

@@ -17,7 +17,7 @@ import {
 } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
 import { isStopSigned } from '../verify/device-statements.js';
-import type { Refusal, SessionRequest, SessionResponse } from '../wire/messages.js';
+import type { Refusal, SessionRequest, SessionResponse, StopReport } from '../wire/messages.js';
 import type { Arrivals } from './arrivals.js';
 import type { Issuance } from './audit-steps.js';
 import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
@@ -27,6 +27,7 @@ import type { Observer, SessionCaller } from './node-api.js';
 import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { Testimony } from './own-testimony.js';
 import type { CommandResult } from './proposals.js';
+import type { RecoveryGate } from './recovery/gate.js';
 
 /**
  * A device that asks more often than this, over all its streams together, is
@@ -51,6 +52,7 @@ export interface SessionNode extends MeasuringNode {
   readonly issuance: Pick<Issuance, 'foresee'>;
   readonly outcomes: Pick<Outcomes, 'tell'>;
   readonly arrivals: Pick<Arrivals, 'enter' | 'dismiss'>;
+  readonly recovery: Pick<RecoveryGate, 'judge'>;
   /** When the last audit of each device began at this node, or was due if it began early. */
   readonly lastAudits: Map<string, MonoNs>;
   readonly observer?: Pick<Observer, 'certified'> | undefined;
@@ -61,6 +63,8 @@ export interface SessionNode extends MeasuringNode {
   notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
 }
 
+type Hello = Extract<SessionRequest, { kind: 'hello' }>;
+
 export class AuditSession {
   readonly #node: SessionNode;
   readonly #caller: SessionCaller;
@@ -68,6 +72,7 @@ export class AuditSession {
   readonly #send: (message: SessionResponse) => boolean;
   readonly #end: (reason: Refusal | null) => void;
   #session: Uint8Array | null = null;
+  #stopReport: StopReport | undefined;
   #opened = false;
   #live = false;
   #closed = false;
@@ -202,16 +207,36 @@ export class AuditSession {
     this.#fail(reason);
   }
 
-  #hello({ session, software, notices, patience }: Extract<SessionRequest, { kind: 'hello' }>): void {
+  #hello(hello: Hello): void {
+    const { session, notices, stopReport } = hello;
     if (this.#session !== null || session.length !== 16) {
       this.#fail(refusal('MALFORMED_MESSAGE', 'Hello comes once, with a session of 16 bytes'));
       return;
     }
     this.#session = session;
+    this.#stopReport = stopReport;
     if (notices === true)
       this.#notices = this.#node.notices(this.#deviceId, this.#caller.spki, (message) =>
         this.#write(message),
       );
+    // A held device tries again and again, perhaps for days. Refused here, its attempts make no records.
+    this.#unlessHeld(() => this.#enter(hello));
+  }
+
+  /** Ends the session before Welcome if a recovery bars the device: released SDKs drop their stop order when Welcome names none. */
+  #unlessHeld(proceed: () => void): void {
+    this.#node.recovery.judge(this.#deviceId, this.#stopReport, (barred) => {
+      if (this.#closed) return;
+      if (barred === null) {
+        proceed();
+        return;
+      }
+      if (barred.stop !== null) this.#write({ kind: 'stopOrder', ...barred.stop });
+      this.#fail(barred.refusal);
+    });
+  }
+
+  #enter({ session, software, patience }: Hello): void {
     this.#leaveEntrance = this.#node.arrivals.enter(
       () => this.#openSession(session, software),
       (pause) => this.#fail(busy(pause)),
@@ -262,14 +287,21 @@ export class AuditSession {
       return;
     }
     this.#opened = true;
+    // Judged again, because this node may have been behind at Hello.
+    this.#unlessHeld(() => this.#welcome());
+  }
+
+  #welcome(): void {
+    const { node, authority } = this.#node;
+    const device = authority.device(this.#deviceId);
     // Until now nothing that was applied concerned this session.
-    if (!holdsKey(device, this.#caller.spki)) {
-      this.#fail(SUSPENDED);
+    if (device === undefined || !holdsKey(device, this.#caller.spki)) {
+      this.#fail(device === undefined ? REMOVED : SUSPENDED);
       return;
     }
     this.#live = true;
     this.#watchEntrance(1);
-    const { node, authority } = this.#node;
+    const obeyed = this.#stopReport?.stop ?? null;
     this.#write({
       kind: 'welcome',
       device: device.id,
@@ -278,6 +310,7 @@ export class AuditSession {
       policy: authority.policyFor(device),
       stop: device.stop === null ? null : { order: device.stop.leaf, reason: device.stop.reason },
       lastSequence: device.lastSequence,
+      ...(obeyed !== null && device.stop === null ? { released: { order: obeyed.order } } : {}),
     });
     this.#notices?.look();
   }

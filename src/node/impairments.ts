@@ -7,6 +7,7 @@ import { memberOf } from '../verify/membership.js';
 import type { Refusal } from '../wire/messages.js';
 import { clockRefusal, issuerRefusal, leapRefusal } from './admission.js';
 import { LEAP_TABLE_NOT_APPROVED } from './leap-watch.js';
+import { aloneRefusal } from './recovery/survivor.js';
 import type { Foundation } from './parts.js';
 
 /**
@@ -21,8 +22,15 @@ export function impairmentsOf(node: Foundation): readonly string[] {
   else if (!caughtUp.isSo || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
   // Witness and standby are whole without a clock.
   const refusal = measures(node) ? measuringRefusal(node, env.clockReading()) : null;
-  if (refusal !== null) reasons.add(refusal.reason);
+  for (const found of [refusal, aloneRefusal(parts().authority)])
+    if (found !== null) reasons.add(found.reason);
   return [...reasons].sort();
+}
+
+/** What was found and what to do, for each impairment that has such a sentence. */
+export function impairmentDetailsOf({ condition, parts }: Foundation): readonly string[] {
+  const alone = aloneRefusal(parts().authority);
+  return [...condition.details(), ...(alone === null ? [] : [`${alone.reason}: ${alone.detail}`])];
 }
 
 /** Whether it is a member that audits clients and certifies. */

@@ -31,13 +31,15 @@ import { LastKnown } from './last-known.js';
 import type { Foundation, Parts } from './parts.js';
 import type { CommandResult } from './proposals.js';
 import type { Publication } from './publication.js';
+import { ENDED_BY_RECOVERY } from './recovery/holds.js';
+import type { ReportedStop } from './recovery/reported-stops.js';
 import type { Receipts } from './served-receipts.js';
 import { Sessions } from './sessions.js';
 import { settledStorage } from './settled-storage.js';
 import { Spool } from './spool.js';
 import type { Testimony } from './own-testimony.js';
 import { Upkeep } from './upkeep.js';
-import { impairmentsOf, measures } from './impairments.js';
+import { impairmentDetailsOf, impairmentsOf, measures } from './impairments.js';
 import { Lives } from './lives.js';
 import { OwnEvents } from './own-events.js';
 
@@ -213,7 +215,7 @@ export class NodeCore {
 
   /** What was found and what to do about it, a sentence an impairment that has one. */
   impairmentDetails(): readonly string[] {
-    return this.#node.condition.details();
+    return impairmentDetailsOf(this.#node);
   }
 
   /** A person read what the log holds of others. */
@@ -234,6 +236,16 @@ export class NodeCore {
     const refused = admission(this.authority, caller, acts);
     const isOld = caller.role === 'client' && !this.#running.caughtUp.isSo;
     return refused !== null && isOld ? CATCHING_UP : refused;
+  }
+
+  /** Whether nobody has signed for the device since the last recovery, under any version of the state machine. */
+  isHeld(device: string): boolean {
+    return this.#running.holds.isHeld(device);
+  }
+
+  /** What the device told this node of its stop order after a recovery. */
+  reportedStop(device: string): ReportedStop | undefined {
+    return this.#sessions.reportedStop(device);
   }
 
   isConnected(device: string): boolean {
@@ -267,6 +279,10 @@ export class NodeCore {
 
   /** Commits a person's signed command; `done` once, when applied here, refused, or given up. */
   submitSigned(command: SignedCommandSubmission, done: (result: CommandResult) => void): void {
+    if (this.authority.approvesEndedOrder(command.statement)) {
+      done(ENDED_BY_RECOVERY);
+      return;
+    }
     const order = { kind: 'signed', ...command } as const;
     if (!this.certified()) this.#sessions.stopAhead(order);
     this.testimony.signed(command, (result) => {

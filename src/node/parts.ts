@@ -41,6 +41,7 @@ import { raftTransport } from './peer-messages.js';
 import { Proposals } from './proposals.js';
 import { Publication } from './publication.js';
 import { isReady } from './readiness.js';
+import { Holds } from './recovery/holds.js';
 import { Receipts } from './served-receipts.js';
 import { LEDGER_SYNC_INTERVAL, Replica } from './replica.js';
 import { SealedProposals } from './sealed-proposals.js';
@@ -101,6 +102,7 @@ export class Parts {
   readonly outcomes: Outcomes;
   readonly catchUp: CatchUp;
   readonly members: MembersKeeper;
+  readonly holds: Holds;
   readonly erasures = new Erasures();
 
   constructor(node: Foundation, beginning: Beginning, reactions: Reactions) {
@@ -140,6 +142,7 @@ export class Parts {
     this.outcomes = this.#outcomes();
     this.catchUp = this.#catchUp(beginning);
     this.members = this.#members();
+    this.holds = new Holds(authority, this.ledger);
     node.documents?.restored();
   }
 
@@ -148,6 +151,7 @@ export class Parts {
     this.outcomes.advance();
     this.issue();
     this.members.advance();
+    this.holds.advance();
   }
 
   /**

@@ -13,6 +13,7 @@ import { applicable } from '../raft/configuration.js';
 import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '../raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../raft/types.js';
 import { nodeVerifier } from '../base/crypto.js';
+import type { TaiNs } from '../time/types.js';
 import type { Genesis } from '../verify/genesis.js';
 import { followMembership, membershipTrust } from '../verify/membership-chain.js';
 import { bornMembership } from './born-membership.js';
@@ -34,14 +35,14 @@ export type RecoveryEntries =
 
 /**
  * Tries the recovery on the survivor's own state first: what apply refuses is never written.
- * @param nonce 16 random bytes; names the command
+ * @param run `nonce`: 16 random bytes that name the command. `now`: by the clock of this host
  */
 export function recoveryEntries(
   rest: LogAtRest,
   file: Uint8Array,
   self: { readonly node: string; readonly incarnation: Incarnation },
   genesis: Genesis,
-  nonce: Uint8Array,
+  { nonce, now }: { readonly nonce: Uint8Array; readonly now: TaiNs },
 ): RecoveryEntries {
   const newTerm = term(Math.max(rest.hardState.term, rest.lastTerm) + 1);
   const time = rest.lastTime;
@@ -57,7 +58,11 @@ export function recoveryEntries(
   const record = entry(
     rest.lastIndex + 1,
     'command',
-    encodeCommand(self.node, nonce, { kind: 'recovery', file }),
+    encodeCommand(self.node, nonce, {
+      kind: 'recovery',
+      file,
+      at: rest.authority.stateMachineVersion() < 7 ? undefined : now,
+    }),
   );
   const alone = entry(
     rest.lastIndex + 2,

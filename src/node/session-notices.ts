@@ -18,7 +18,7 @@ const SPREAD_MS = 20_000;
 export interface NoticesNode {
   readonly env: Pick<Environment, 'random' | 'timers' | 'verifier'>;
   readonly cluster: string;
-  readonly authority: Pick<Authority, 'device' | 'mailbox'>;
+  readonly authority: Pick<Authority, 'device' | 'mailbox' | 'noticeNumber'>;
   readonly letters: Pick<Letters, 'details' | 'write'>;
   readonly testimony: Pick<Testimony, 'noticeAcknowledged'>;
 }
@@ -64,7 +64,8 @@ export class SessionNotices {
         this.#isWriting = false;
         if (this.#isClosed) return;
         this.#sent = next.leaf;
-        if (letter !== null) this.#send({ kind: 'notice', ...letter });
+        if (letter !== null)
+          this.#send({ kind: 'notice', ...letter, notice: authority.noticeNumber(next.leaf) });
         this.look();
       }),
     );
@@ -74,7 +75,7 @@ export class SessionNotices {
   acknowledged(said: SignedNotice): void {
     const { env, cluster, authority, testimony } = this.#node;
     const { devices = [] } = this.#subscriber === undefined ? {} : authority.mailbox(this.#subscriber);
-    if (!devices.some(({ leaf }) => leaf === said.notice)) return;
+    if (!devices.some(({ leaf }) => authority.noticeNumber(leaf) === said.notice)) return;
     if (this.#isAcknowledging) {
       this.#nextToAcknowledge = said;
       return;

@@ -12,6 +12,8 @@ import { Arrivals, type ArrivalCounts } from './arrivals.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
 import type { Letters } from './letters.js';
 import { measuringRefusal } from './impairments.js';
+import { RecoveryGate } from './recovery/gate.js';
+import { ReportedStops, type ReportedStop } from './recovery/reported-stops.js';
 import { SessionNotices } from './session-notices.js';
 import type { SessionCaller, SessionPeer } from './node-api.js';
 import type { Foundation } from './parts.js';
@@ -23,6 +25,7 @@ export class Sessions {
   readonly #open = new Set<AuditSession>();
   readonly #lastAudits = new Map<string, MonoNs>();
   readonly #arrivals: Arrivals;
+  readonly #reported: ReportedStops;
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
 
@@ -32,6 +35,7 @@ export class Sessions {
     this.#certified = certified;
     this.#letters = letters;
     this.#arrivals = new Arrivals(node.env.timers, node.env.mono);
+    this.#reported = new ReportedStops(node.env.notifier);
   }
 
   get arrivals(): ArrivalCounts {
@@ -45,6 +49,10 @@ export class Sessions {
   isConnected(device: string): boolean {
     for (const session of this.#open) if (session.live && session.device === device) return true;
     return false;
+  }
+
+  reportedStop(device: string): ReportedStop | undefined {
+    return this.#reported.of(device);
   }
 
   /** The caller has been authenticated; whether it is registered is judged here. */
@@ -80,6 +88,7 @@ export class Sessions {
   }
 
   applied(event: AuthorityEvent): void {
+    this.#reported.applied(event);
     for (const session of this.#open) session.applied(event);
   }
 
@@ -111,7 +120,7 @@ export class Sessions {
 
   #port(): SessionNode {
     const { env, options, run, parts } = this.#node;
-    const { authority, testimony, issuance, outcomes } = parts();
+    const { authority, testimony, issuance, outcomes, holds, ledger, caughtUp } = parts();
     const letters = this.#letters;
     return {
       env,
@@ -127,6 +136,7 @@ export class Sessions {
           { env, cluster: options.genesis.clusterId, authority, letters, testimony },
           ...client,
         ),
+      recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
       arrivals: this.#arrivals,
       lastAudits: this.#lastAudits,
       observer: options.observer,

@@ -10,22 +10,20 @@ import { readYaml, YamlError } from '../files/yaml-text.js';
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
 import { softwareSigner, type Signer, type SynchronousSigner } from '../pki/signer.js';
 import { taiFromDate } from '../time/leap-table.js';
-import { NS_PER_S, taiNs } from '../time/types.js';
+import { taiNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
 import type { Genesis } from '../verify/genesis.js';
 import { orderToBeSigned } from '../verify/orders.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
+  RECOVERY_VALID_FOR,
   recoveryToBeSigned,
   type MemberSignature,
   type Recovery,
   type RecoveryOrder,
 } from '../verify/recovery.js';
 import type { Person } from './ordering.js';
-
-/** The order must stay valid while keys are fetched from safes at several sites. Unit: ns. */
-const VALID_FOR = 7n * 86_400n * NS_PER_S;
 
 /** The log key in a copy of a member's directory of keys. @throws KeyFileError, KeyProtectionError */
 export const logKeyIn = (directory: string, passphraseFile: string | null): SynchronousSigner =>
@@ -80,7 +78,7 @@ function yamlIn(text: string): unknown {
 export function orderRecovery({ cluster, act }: RecoveryOutline, reason: string, person: Person): Uint8Array {
   const now = taiFromDate(Date.now());
   const statement = encodeRecoveryOrder(
-    { cluster, nonce: new Uint8Array(randomBytes(16)), expires: taiNs(now + VALID_FOR) },
+    { cluster, nonce: new Uint8Array(randomBytes(16)), expires: taiNs(now + RECOVERY_VALID_FOR) },
     { ...act, reason },
   );
   const { name, signer } = person;

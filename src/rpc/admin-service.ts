@@ -203,7 +203,8 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   drillDays: Object.entries(policy.drillDays ?? {}).map(([drill, days]) => ({ drill, days })),
 });
 
-export function clientToProto({ device, connected, lastAudit, lastResults, policy }: ClientView): Client {
+export function clientToProto(view: ClientView): Client {
+  const { device, connected, lastAudit, lastResults, policy, held = false, reportedStop } = view;
   const certified = lastResults?.certified;
   return {
     device: device.id,
@@ -224,6 +225,14 @@ export function clientToProto({ device, connected, lastAudit, lastResults, polic
     units: device.standing?.units ?? new Uint8Array(0),
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,
+    held,
+    ...(reportedStop && {
+      reportedStop: {
+        supported: reportedStop.isSupported,
+        lost: reportedStop.lost !== null,
+        ...reportedStop.lost,
+      },
+    }),
     ...(certified && {
       certifiedSequence: certified.sequence,
       certifiedTaiNs: String(certified.at),

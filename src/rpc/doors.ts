@@ -6,6 +6,7 @@
 import type { Authority } from '../authority/api.js';
 import type { Audit, AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
 import type { SubscriberState } from '../authority/subscribers.js';
+import type { ReportedStop } from '../node/recovery/reported-stops.js';
 import type { Letter } from '../node/letters.js';
 import type { Concern } from '../history/concerns/concern.js';
 import type { AuditQuestion } from '../history/past-audits.js';
@@ -119,6 +120,9 @@ export interface ClientView {
   readonly connected: boolean;
   readonly lastAudit: Audit | null;
   readonly lastResults?: LastResults;
+  readonly held?: boolean;
+  /** Undefined: it has not tried to connect to this node after a recovery. */
+  readonly reportedStop?: ReportedStop | undefined;
 }
 
 /** Of the few audits of a device that the cluster remembers. */

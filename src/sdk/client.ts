@@ -325,6 +325,9 @@ export class TsaClient {
           );
         });
         break;
+      case 'checkHistory':
+        void this.#checkHistory(effect.link, effect.node, effect.order);
+        break;
       case 'storeCertificate':
         this.#storeCertificate(effect.certificate);
         break;
@@ -346,6 +349,12 @@ export class TsaClient {
       },
     });
     this.#streams.set(link, stream);
+  }
+
+  async #checkHistory(link: number, node: string, order: number): Promise<void> {
+    // A log that lost this order reaches its leaf again only after the recovery.
+    const wasRecovered = await this.#nodes.channelTo(node).wasRecovered(order + 1);
+    this.#handle({ kind: 'historyChecked', link, order, wasRecovered });
   }
 
   /** They would be lost on a program that does not listen. */

@@ -5,9 +5,12 @@
 
 import { connectivityState } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { orNull } from '../base/cbor-reader.js';
+import { decodeMembershipSteps } from '../verify/membership-chain.js';
 import { openClient } from '../wire/clients.js';
 import type { Clients } from '../wire/clients.js';
 import { serviceDefinition } from '../wire/descriptor.js';
+import type { GetCheckpointResponse__Output } from '../wire/gen/taa/v1/GetCheckpointResponse.js';
 import type { GetReceiptRequest } from '../wire/gen/taa/v1/GetReceiptRequest.js';
 import type { GetReceiptResponse__Output } from '../wire/gen/taa/v1/GetReceiptResponse.js';
 import type { GetReportRequest } from '../wire/gen/taa/v1/GetReportRequest.js';
@@ -38,6 +41,13 @@ export interface SessionListener {
 /** Errors that did not come from the node: they say nothing about its distance. */
 const unanswered: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
 const QUESTION_DEADLINE_MS = 2_000;
+/** Records are published within two seconds. */
+const CHECKPOINT_DEADLINE_MS = 5_000;
+
+/** @param members the changes of the members, as they come with a checkpoint. Null if they cannot be read */
+const hasRecovery = (members: Uint8Array): boolean | null =>
+  members.length > 0 &&
+  orNull(() => decodeMembershipSteps(members).some(({ allowed }) => allowed !== undefined));
 /** Questions for reports take turns at a node. */
 const REPORT_DEADLINE_MS = 20_000;
 /** The audit has no certificate, or none yet. */
@@ -119,6 +129,25 @@ export class NodeChannel {
         requestSerialize,
         responseDeserialize,
         request,
+        { deadline },
+        answered,
+      );
+    });
+  }
+
+  /** Whether a recovery lies before a published checkpoint of at least this size; null if the node gives none. */
+  wasRecovered(minSize: number): Promise<boolean | null> {
+    const { path, requestSerialize, responseDeserialize } =
+      serviceDefinition('taa.v1.LogService').GetCheckpoint;
+    const deadline = Date.now() + CHECKPOINT_DEADLINE_MS;
+    return new Promise((resolve) => {
+      const answered = (_error: ServiceError | null, response?: GetCheckpointResponse__Output): void =>
+        resolve(response === undefined ? null : hasRecovery(new Uint8Array(response.members)));
+      this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        { minSize },
         { deadline },
         answered,
       );

@@ -8,6 +8,7 @@
  * stored bytes of the order, with a domain separator, so that none can be taken for a checkpoint or a command.
  */
 
+import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
 import { bytesOf, concat } from '../base/bytes.js';
 import { encode, type CborObject } from '../base/cbor.js';
 import { decodeMap, type CborReader } from '../base/cbor-reader.js';
@@ -50,6 +51,12 @@ const MAX_SIGNATURES = 16;
 const ED25519_SIGNATURE_BYTES = 64;
 const domain = bytesOf('taa recovery v1\0');
 export const MAX_RECOVERY_BYTES = 1 << 16;
+
+/** How long the order is valid: keys have to be fetched from safes at several sites. Unit: ns. */
+export const RECOVERY_VALID_FOR = 7n * 86_400n * NS_PER_S;
+
+/** When the order was signed, by the clock of the administrator's machine. */
+export const orderedAt = ({ expires }: OrderHead): TaiNs => taiNs(expires - RECOVERY_VALID_FOR);
 
 export const encodeRecoveryOrder = (head: OrderHead, act: RecoveryOrder): Uint8Array =>
   encodeOrder(head, act.command, recoverCluster.write(act));

@@ -11,6 +11,8 @@ import { plainBytes } from './protobuf.js';
 export interface Codec<Ours, Sent = unknown> {
   /** With which the name of such a field ends. */
   readonly unit?: 'S' | 'Ns' | 'TaiNs';
+  /** If it was not sent, our message lacks the field altogether. */
+  readonly isLater?: true;
   readonly toProto: (ours: Ours) => Sent;
   /**
    * @param name of the field in proto/, for errors
@@ -84,7 +86,9 @@ export function message<Message, Sent = unknown>(fields: Fields<Message>): Codec
       const values = present(within, sent) as Values;
       const prefix = within === '' ? '' : `${within}.`;
       return Object.fromEntries(
-        known.map(({ ours, proto, codec, name }) => [ours, codec.fromProto(prefix + name, values[proto])]),
+        known
+          .filter(({ proto, codec }) => codec.isLater !== true || values[proto] != null)
+          .map(({ ours, proto, codec, name }) => [ours, codec.fromProto(prefix + name, values[proto])]),
       ) as Message;
     },
   };
@@ -94,6 +98,13 @@ export function message<Message, Sent = unknown>(fields: Fields<Message>): Codec
 export const optional = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Message | null> => ({
   toProto: (ours) => ours && toProto(ours),
   fromProto: (name, sent) => (sent ? fromProto(name, sent) : null),
+});
+
+/** A message that earlier releases do not send. */
+export const later = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Message | undefined> => ({
+  isLater: true,
+  toProto: (ours) => (ours === undefined ? null : toProto(ours)),
+  fromProto,
 });
 
 /**

@@ -41,6 +41,8 @@ export type SessionRequest =
       readonly notices?: boolean | undefined;
       /** How long it waits for its turn; absent: not longer than for any answer. */
       readonly patience?: DurNs | undefined;
+      /** Absent: the client drops its stop order when Welcome names none. */
+      readonly stopReport?: StopReport | undefined;
     }
   | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array }
   | { readonly kind: 'auditRequest'; readonly request: number }
@@ -76,9 +78,14 @@ export interface StopOrderMessage {
   readonly reason: string;
 }
 
+/** The stop order that a client obeys, if any. */
+export interface StopReport {
+  readonly stop: StopOrderMessage | null;
+}
+
 /** The time authority tells its subscriber something. */
 export interface NoticeMessage {
-  /** Its number: the leaf index of its record. It may come again. */
+  /** Its number: the leaf index of its record, or a higher one after a recovery. It may come again. */
   readonly notice: number;
   /** What it is about. */
   readonly topic: string;
@@ -122,6 +129,8 @@ export type SessionResponse =
       readonly policy: AuditPolicyMessage;
       readonly stop: StopOrderMessage | null;
       readonly lastSequence: number;
+      /** The stop order that Hello reported has been released. */
+      readonly released?: { readonly order: number } | undefined;
     }
   | TimeMessage
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }

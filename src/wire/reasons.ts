@@ -66,6 +66,11 @@ export const reasons = {
     meaning: 'The node was restarted and has not yet received everything that was committed in the meantime.',
     remedy: 'Wait, or connect to another node; do not restart the next node before this is over.',
   }),
+  SECOND_MEMBER_NEEDED: call('UNAVAILABLE', 'retry', {
+    meaning:
+      'The node is the only voter after a recovery, so no other node can attest the time of a certificate.',
+    remedy: 'Have an administrator add a second member (taactl node add).',
+  }),
   LEADERSHIP_NOT_TAKEN: call('FAILED_PRECONDITION', 'final', {
     meaning: 'The node that was to become leader did not take over in time; the leader remains the same.',
     remedy: 'Check with taactl node list that it votes, is active and up to date, and try again.',
@@ -241,6 +246,16 @@ export const reasons = {
   CLIENT_STOPPED: call('FAILED_PRECONDITION', 'final', {
     meaning: 'A stop order stands against this device.',
     remedy: 'Resolve the cause and have the stop released (taactl client release).',
+  }),
+  CLIENT_HELD: call('FAILED_PRECONDITION', 'final', {
+    meaning:
+      'The cluster was recovered after a loss of records, and nobody has signed for this device since.',
+    remedy: 'Ask the operator to release it (taactl recovery review); the SDK connects again by itself.',
+  }),
+  STOP_NOT_ON_RECORD: call('FAILED_PRECONDITION', 'final', {
+    meaning: 'The device obeys a stop order whose record was lost before a recovery.',
+    remedy:
+      'Ask the operator to enter the stop again (taactl recovery review), and to release it when its cause is resolved.',
   }),
   SERVICE_SUSPENDED: call('UNAVAILABLE', 'retry', {
     meaning: 'The service of this site is interrupted, as was announced or for an emergency.',

@@ -15,7 +15,13 @@ import {
 } from './common-mapping.js';
 import type { GetTimeRequest__Output } from './gen/taa/v1/GetTimeRequest.js';
 import type { GetTimeResponse, GetTimeResponse__Output } from './gen/taa/v1/GetTimeResponse.js';
-import type { SessionRequest, SessionResponse, StopOrderMessage, TimeMessage } from './messages.js';
+import type {
+  SessionRequest,
+  SessionResponse,
+  StopOrderMessage,
+  StopReport,
+  TimeMessage,
+} from './messages.js';
 
 const nonce = field.bytes(8, 32);
 const probeNonce = field.bytes(16);
@@ -23,6 +29,7 @@ const probeNonce = field.bytes(16);
 const number = field.count(1);
 const signed = { statement: field.bytes(1, 65_536), signature: field.bytes(1, 1_024) };
 const stop = { order: field.count(), reason: field.anyText };
+const optionalStop = field.optional(field.message<StopOrderMessage>(stop));
 
 const time = {
   nonce,
@@ -40,6 +47,7 @@ export const { toProto: requestToProto, fromProto: requestFromProto } = field.on
       software: field.text(64),
       notices: field.optionalFlag,
       patience: field.optionalSpan,
+      stopReport: field.later(field.message<StopReport>({ stop: optionalStop })),
     },
     timeQuery: { nonce },
     auditRequest: { request: number },
@@ -64,8 +72,9 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       node: field.anyText,
       site: field.anyText,
       policy: auditPolicy,
-      stop: field.optional(field.message<StopOrderMessage>(stop)),
+      stop: optionalStop,
       lastSequence: field.count(),
+      released: field.later(field.message<{ readonly order: number }>({ order: field.count() })),
     },
     time,
     probe: { request: number, nonce: probeNonce },

@@ -93,6 +93,7 @@ function liveSession(
     lastAudits,
     mayMeasure: () => null,
     certified: () => true,
+    recovery: { judge: (_device, _report, done) => done(null) },
     notices: unused,
   };
   const session = new AuditSession(

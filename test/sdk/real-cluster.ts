@@ -156,6 +156,7 @@ export class RealCluster {
             policy,
             stop: this.stop,
             lastSequence: this.sequence,
+            released: (this.stop === null ? message.stopReport?.stop : null) ?? undefined,
           });
           break;
         case 'timeQuery': {

@@ -71,6 +71,10 @@ export class VirtualCluster {
   readonly measuredBy: string[] = [];
   policy: AuditPolicyMessage = policy;
   stop: Stop | null = null;
+  /** False: its nodes are of a release that does not name released stops in Welcome. */
+  namesReleases = true;
+  /** What its checkpoints show; null: it gives none. */
+  wasRecovered: boolean | null = false;
   sequence = 0;
   /** No leader: nothing is committed. */
   halted = false;
@@ -110,6 +114,8 @@ export class VirtualCluster {
 interface Session {
   readonly send: Send;
   session: Uint8Array;
+  /** The stop order that Hello reported. */
+  reported?: Stop | null;
   live: boolean;
   nonces: Uint8Array[];
   answers: (readonly [Uint8Array, bigint, bigint])[];
@@ -213,6 +219,7 @@ export class VirtualNode {
     switch (message.kind) {
       case 'hello':
         session.session = message.session;
+        session.reported = message.stopReport?.stop ?? null;
         if (this.lineTakes !== null) session.send({ kind: 'inLine', expected: this.lineTakes });
         this.#cluster.scheduler.after(this.lineTakes ?? 0n, () => this.commit(() => this.#welcome(session)));
         this.#mayDie('hello');
@@ -252,6 +259,8 @@ export class VirtualNode {
 
   #welcome(session: Session): void {
     session.live = true;
+    const { reported = null } = session;
+    const isReleased = reported !== null && this.#cluster.stop === null && this.#cluster.namesReleases;
     session.send({
       kind: 'welcome',
       device: 'd1',
@@ -260,6 +269,7 @@ export class VirtualNode {
       policy: this.#cluster.policy,
       stop: this.#cluster.stop,
       lastSequence: this.#cluster.sequence,
+      ...(isReleased ? { released: { order: reported.order } } : {}),
     });
   }
 
@@ -568,6 +578,12 @@ export class VirtualTsa {
             this.handle({ kind: 'certificateStored', certificate });
           }
         });
+        break;
+      }
+      case 'checkHistory': {
+        const { link, order } = effect;
+        const { scheduler, wasRecovered } = this.#cluster;
+        scheduler.after(MS, () => this.handle({ kind: 'historyChecked', link, order, wasRecovered }));
         break;
       }
       case 'survey':

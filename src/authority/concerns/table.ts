@@ -39,6 +39,7 @@ const NOBODY: readonly ConcernKind[] = [];
 export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKind[] } = {
   stopOrder: ['stop', 'hold'],
   stopRelease: ['stop', 'hold'],
+  holdRelease: ['hold'],
   credential: ['keySuspended', 'keyCompromised', 'doubt'],
   keyCompromised: ['keyCompromised', 'doubt'],
   clockTransition: ['doubt'],

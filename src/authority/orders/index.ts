@@ -44,6 +44,7 @@ import { registerSubscriberPerson } from './register-subscriber-person.js';
 import { registerUnits } from './register-units.js';
 import { releaseClient } from './release-client.js';
 import { releaseClock } from './release-clock.js';
+import { releaseHeld } from './release-held.js';
 import { rejectOrder } from './reject-order.js';
 import { removeNode } from './remove-node.js';
 import { renewIssuer } from './renew-issuer.js';
@@ -110,6 +111,7 @@ const kinds = {
   closeEntry,
   eraseDocument,
   eraseSubscriber,
+  releaseHeld,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };
@@ -156,7 +158,7 @@ export function questionOf<N extends OrderName>(
 }
 
 /** Why an order ended that waited, without a vote. */
-export type Lapse = 'EXPIRED' | 'SIGNER_SUSPENDED' | 'SIGNER_KEY_REPLACED' | 'OVERTAKEN';
+export type Lapse = 'EXPIRED' | 'SIGNER_SUSPENDED' | 'SIGNER_KEY_REPLACED' | 'OVERTAKEN' | 'RECOVERY';
 
 /**
  * Whether an order that takes effect ends another one that waits. A suspended or replaced key may be somebody else's, and then nobody

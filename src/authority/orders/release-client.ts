@@ -16,6 +16,7 @@ export const releaseClient = orderKind(orderFormat('releaseClient', { device, re
     const entry = turn.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     if (entry.device.stop === null) return refuse('NOT_STOPPED');
+    if (entry.device.held === true) return refuse('DEVICE_HELD');
     if (entry.device.stop.service !== undefined)
       return refuse('NOT_STOPPED', 'its service is interrupted: taactl service list shows until when');
     const stop = entry.device.stop.leaf;

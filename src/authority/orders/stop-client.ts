@@ -4,6 +4,7 @@ import { voidForStop } from '../audits.js';
 import type { Happened } from '../commands.js';
 import { tell } from '../outbox.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { isOrderedStop } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { bearsOnReports } from '../reports.js';
 import { openIncident } from '../register.js';
@@ -27,8 +28,8 @@ export const stopClient = orderKind(orderFormat('stopClient', { device, reason }
     const entry = turn.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     const { stop } = entry.device;
-    // One that only an interruption of the service stopped would issue again when that ends.
-    if (stop !== null && stop.service === undefined) {
+    // One that only an interruption of the service or a hold stopped would issue again when that ends.
+    if (stop !== null && isOrderedStop(stop)) {
       return turn.state.version >= 6 && isDated(turn.happened)
         ? accept(recordStop(turn, entry, given, stop.leaf))
         : refuse('ALREADY_STOPPED');

@@ -86,6 +86,13 @@ export type ClientEvent =
   | { readonly kind: 'linkLost'; readonly link: number; readonly failure: LinkFailure | null }
   | { readonly kind: 'stopStored'; readonly order: number }
   | { readonly kind: 'stopNotStored'; readonly order: number; readonly cause: unknown }
+  /** Whether the log that covers this stop order has gone through a recovery; null: the node did not say. */
+  | {
+      readonly kind: 'historyChecked';
+      readonly link: number;
+      readonly order: number;
+      readonly wasRecovered: boolean | null;
+    }
   | { readonly kind: 'certificateStored'; readonly certificate: VerifiedCertificate }
   | {
       readonly kind: 'certificateNotStored';
@@ -139,6 +146,8 @@ export type ClientEffect =
   /** Answered by `stopStored` once it is durable, or by `stopNotStored`. */
   | { readonly kind: 'storeStop'; readonly stop: Stop }
   | { readonly kind: 'clearStop' }
+  /** Answered by `historyChecked`. */
+  | { readonly kind: 'checkHistory'; readonly link: number; readonly node: string; readonly order: number }
   /** Answered by `certificateStored` once it is durable, or by `certificateNotStored`. */
   | { readonly kind: 'storeCertificate'; readonly certificate: VerifiedCertificate }
   /** Ask all nodes now; each comes back as `surveyed` or `unanswered`. */

@@ -186,7 +186,7 @@ export class Interlock {
     return this.#stop;
   }
 
-  /** A node says so in Welcome, from committed state: no stop stands, even if its release was never received. */
+  /** A node says so in Welcome, from committed state: no stop stands, and any that stood was released. */
   noneStands(): void {
     if (this.#stop !== null || !this.#confirmed) {
       // An audit requested while the stop stood opens nothing.
@@ -197,6 +197,12 @@ export class Interlock {
     }
     this.#stop = null;
     this.#confirmed = true;
+  }
+
+  /** The TAA holds every device after a recovery. No session opens until its operator has released this one. */
+  held(): void {
+    this.#confirmed = false;
+    this.#close('STOPPED', 'the TAA was recovered after a loss of records, and holds this device');
   }
 
   stopOrdered(stop: Stop): void {

@@ -5,7 +5,12 @@
 
 import type { DurNs, MonoNs } from '../../time/types.js';
 import { NS_PER_S, durNs } from '../../time/types.js';
-import type { AuditPolicyMessage, SessionRequest, SessionResponse } from '../../wire/messages.js';
+import type {
+  AuditPolicyMessage,
+  SessionRequest,
+  SessionResponse,
+  StopOrderMessage,
+} from '../../wire/messages.js';
 import type { Effects } from './effects.js';
 import type { Endpoints } from './endpoints.js';
 import type { LinkFailure } from './events.js';
@@ -64,6 +69,8 @@ export interface Greeting {
   readonly software: string;
   /** Length of a tick. */
   readonly cadence: DurNs;
+  /** The stop order that this client obeys. */
+  readonly stop: () => StopOrderMessage | null;
 }
 
 export class NodeLink {
@@ -227,8 +234,8 @@ export class NodeLink {
     this.#state = { kind: 'opening', id: this.#links, node, ticks: 0, inLineFor: null };
     this.#effects.add({ kind: 'dial', link: this.#links, node });
     const patience = this.#endpoints.hasAlternative(node, now) ? PATIENCE_IN_LINE : LONGEST_IN_LINE;
-    const { run, software } = this.#greeting;
-    this.send({ kind: 'hello', session: run, software, patience });
+    const { run, software, stop } = this.#greeting;
+    this.send({ kind: 'hello', session: run, software, patience, stopReport: { stop: stop() } });
     this.#effects.notify({ kind: 'connection', connection: { kind: 'connecting', node } });
   }
 

@@ -20,7 +20,7 @@ import { AuditExchange } from './audit-exchange.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import { Effects } from './effects.js';
 import { Endpoints } from './endpoints.js';
-import type { ClientEffect, ClientEvent, ClientPorts, OwnReading } from './events.js';
+import type { ClientEffect, ClientEvent, ClientPorts, LinkFailure, OwnReading } from './events.js';
 import { Interlock, storeInUse } from './interlock.js';
 import type { InterlockStatus, LocalClocks, Permission, StoredStop } from './interlock.js';
 import { NodeLink } from './node-link.js';
@@ -88,7 +88,7 @@ export class ClientSession {
     const course = new AuditCourse(settings.auditEvery, clocks.after);
     this.#course = course;
     const run = ports.random(16);
-    const link = new NodeLink({ run, software, cadence }, endpoints, effects);
+    const link = new NodeLink({ run, software, cadence, stop: () => interlock.stop }, endpoints, effects);
     this.#link = link;
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
@@ -166,7 +166,10 @@ export class ClientSession {
         if (this.#link.isCurrent(event.link)) this.#received(event.message, now, own);
         break;
       case 'linkLost':
-        this.#link.lost(event.link, event.failure, now);
+        this.#linkLost(event.link, event.failure, now);
+        break;
+      case 'historyChecked':
+        this.#historyChecked(event, now);
         break;
       case 'stopStored':
         this.#stops.stored(event.order);
@@ -309,8 +312,7 @@ export class ClientSession {
         this.#audits.outcome(session, message, now);
         break;
       case 'stopRelease':
-        this.#stops.released(message.order);
-        this.#course.wanted(now);
+        this.#released(message.order, now);
         break;
       case 'notice': // for the program, and not for the session: see ../notice-box.ts
         break;
@@ -323,9 +325,46 @@ export class ClientSession {
     const session = this.#link.welcomed(welcome, queries, now);
     if (session === null) return;
     if (welcome.stop !== null) this.#stops.ordered(welcome.stop);
-    else if (this.#stops.noneStands()) this.#course.wanted(now);
+    else this.#noStopNamed(session, welcome.released?.order ?? null, now);
     this.#audits.resume(session, now);
     this.#keepSession(session, now);
+  }
+
+  /** @param released the stop order that Welcome names as released */
+  #noStopNamed({ id: link, node }: LiveSession, released: number | null, now: MonoNs): void {
+    const { stop } = this.#interlock;
+    if (stop === null) this.#interlock.noneStands();
+    else if (released !== null) this.#released(released, now);
+    // Nodes of earlier releases do not name released stops. Their silence is a release only if no records were ever lost.
+    else this.#effects.add({ kind: 'checkHistory', link, node, order: stop.order });
+  }
+
+  #historyChecked(
+    { link, order, wasRecovered }: Extract<ClientEvent, { kind: 'historyChecked' }>,
+    now: MonoNs,
+  ): void {
+    if (!this.#link.isCurrent(link) || this.#interlock.stop?.order !== order) return;
+    if (wasRecovered === false) {
+      this.#released(order, now);
+      return;
+    }
+    const detail = `the node names neither stop order ${order} nor its release`;
+    if (wasRecovered === null) this.#link.leave(now, 'STOP_NOT_ON_RECORD', detail);
+    else this.#effects.error('STOP_NOT_ON_RECORD', `${detail}, and the TAA has lost records`, false);
+  }
+
+  #released(order: number, now: MonoNs): void {
+    this.#stops.released(order);
+    this.#course.wanted(now);
+  }
+
+  #linkLost(link: number, failure: LinkFailure | null, now: MonoNs): void {
+    // A lease from before the recovery may still run, but the log of the TAA says that this device is stopped.
+    if (failure?.code === 'CLIENT_HELD' && this.#link.isCurrent(link)) {
+      this.#interlock.held();
+      this.#course.wanted(now);
+    }
+    this.#link.lost(link, failure, now);
   }
 
   #timeTold(session: LiveSession, message: Received<'time'>, now: MonoNs): void {

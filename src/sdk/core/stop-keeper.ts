@@ -1,6 +1,6 @@
 /**
  * Keeps stop orders durable. Invariant: an order closes the interlock at once, is acknowledged only once it is on disk, and
- * is removed from disk only after a node has said in a session that it no longer stands.
+ * is removed from disk only after a node has confirmed its release.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -60,17 +60,6 @@ export class StopKeeper {
     if (this.#interlock.stopReleased(order)) this.#forget();
   }
 
-  /**
-   * Welcome said that no stop stands.
-   * @returns whether one stood until now, so that a new audit can open the interlock
-   */
-  noneStands(): boolean {
-    const stood = this.#interlock.stop !== null;
-    this.#interlock.noneStands();
-    if (stood) this.#forget();
-    return stood;
-  }
-
   stored(order: number): void {
     if (this.#interlock.stop?.order === order) {
       this.#stored = { kind: 'stored', order };
@@ -101,7 +90,7 @@ export class StopKeeper {
     this.#actions.store(stop);
   }
 
-  /** After a crash before the file is removed, the stop stands until the next Welcome says again that it does not. */
+  /** After a crash before the file is removed, the stop stands until the next Welcome names it as released. */
   #forget(): void {
     this.#stored = { kind: 'no' };
     this.#actions.clear();

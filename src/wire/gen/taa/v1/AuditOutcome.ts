@@ -12,8 +12,8 @@ export interface AuditOutcome {
    */
   'request'?: (number | string | Long);
   /**
-   * Sequence number of the audit: 1, 2, 3 … for each device, without a gap. 0 if it has none: nothing was measured, or a failure is
-   * reported before it is recorded.
+   * Sequence number of the audit: 1, 2, 3 … for each device, without a gap except at a recovery. 0 if it has none: nothing was
+   * measured, or a failure is reported before it is recorded.
    */
   'sequence'?: (number | string | Long);
   /**
@@ -58,8 +58,8 @@ export interface AuditOutcome__Output {
    */
   'request': (string);
   /**
-   * Sequence number of the audit: 1, 2, 3 … for each device, without a gap. 0 if it has none: nothing was measured, or a failure is
-   * reported before it is recorded.
+   * Sequence number of the audit: 1, 2, 3 … for each device, without a gap except at a recovery. 0 if it has none: nothing was
+   * measured, or a failure is reported before it is recorded.
    */
   'sequence': (string);
   /**

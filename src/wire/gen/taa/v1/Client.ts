@@ -3,6 +3,7 @@
 import type { AuditPolicy as _taa_v1_AuditPolicy, AuditPolicy__Output as _taa_v1_AuditPolicy__Output } from '../../taa/v1/AuditPolicy.js';
 import type { Verdict as _taa_v1_Verdict, Verdict__Output as _taa_v1_Verdict__Output } from '../../taa/v1/Verdict.js';
 import type { ClientKey as _taa_v1_ClientKey, ClientKey__Output as _taa_v1_ClientKey__Output } from '../../taa/v1/ClientKey.js';
+import type { ReportedStop as _taa_v1_ReportedStop, ReportedStop__Output as _taa_v1_ReportedStop__Output } from '../../taa/v1/ReportedStop.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Client {
@@ -86,6 +87,14 @@ export interface Client {
    * One of its last 8 audits failed, and no later one was certified.
    */
   'failed'?: (boolean);
+  /**
+   * It is held since a recovery, until people release it.
+   */
+  'held'?: (boolean);
+  /**
+   * What it told the called node when it last tried to connect after a recovery; absent if it has not tried there.
+   */
+  'reportedStop'?: (_taa_v1_ReportedStop | null);
   /**
    * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
    */
@@ -173,6 +182,14 @@ export interface Client__Output {
    * One of its last 8 audits failed, and no later one was certified.
    */
   'failed': (boolean);
+  /**
+   * It is held since a recovery, until people release it.
+   */
+  'held': (boolean);
+  /**
+   * What it told the called node when it last tried to connect after a recovery; absent if it has not tried there.
+   */
+  'reportedStop': (_taa_v1_ReportedStop__Output | null);
   /**
    * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
    */

@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/time.proto
 
+import type { StopReport as _taa_v1_StopReport, StopReport__Output as _taa_v1_StopReport__Output } from '../../taa/v1/StopReport.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -21,6 +22,10 @@ export interface Hello {
    * come back (`retryAfterMs` in the details of OVERLOADED). 0: the client knows no `in_line`. Unit: ns.
    */
   'patienceNs'?: (number | string | Long);
+  /**
+   * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
+   */
+  'stopReport'?: (_taa_v1_StopReport | null);
 }
 
 export interface Hello__Output {
@@ -42,4 +47,8 @@ export interface Hello__Output {
    * come back (`retryAfterMs` in the details of OVERLOADED). 0: the client knows no `in_line`. Unit: ns.
    */
   'patienceNs': (string);
+  /**
+   * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
+   */
+  'stopReport': (_taa_v1_StopReport__Output | null);
 }

@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface Notice {
   /**
-   * Number of the notice: its leaf index in the audit log. It may come again, with the same number.
+   * Number of the notice: its leaf index in the audit log, or a higher number after a recovery. It may come again, with the same number.
    */
   'notice'?: (number | string | Long);
   /**
@@ -27,7 +27,7 @@ export interface Notice {
 
 export interface Notice__Output {
   /**
-   * Number of the notice: its leaf index in the audit log. It may come again, with the same number.
+   * Number of the notice: its leaf index in the audit log, or a higher number after a recovery. It may come again, with the same number.
    */
   'notice': (string);
   /**

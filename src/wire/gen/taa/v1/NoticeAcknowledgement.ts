@@ -7,7 +7,7 @@ import type { Long } from '@grpc/proto-loader';
  */
 export interface NoticeAcknowledgement {
   /**
-   * Leaf index of the notice.
+   * Number of the notice.
    */
   'notice'?: (number | string | Long);
   /**
@@ -25,7 +25,7 @@ export interface NoticeAcknowledgement {
  */
 export interface NoticeAcknowledgement__Output {
   /**
-   * Leaf index of the notice.
+   * Number of the notice.
    */
   'notice': (string);
   /**

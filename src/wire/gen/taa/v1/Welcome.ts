@@ -2,6 +2,7 @@
 
 import type { AuditPolicy as _taa_v1_AuditPolicy, AuditPolicy__Output as _taa_v1_AuditPolicy__Output } from '../../taa/v1/AuditPolicy.js';
 import type { StopOrder as _taa_v1_StopOrder, StopOrder__Output as _taa_v1_StopOrder__Output } from '../../taa/v1/StopOrder.js';
+import type { StopRelease as _taa_v1_StopRelease, StopRelease__Output as _taa_v1_StopRelease__Output } from '../../taa/v1/StopRelease.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -32,6 +33,10 @@ export interface Welcome {
    * Sequence number of the device's last audit; 0 if there was none.
    */
   'lastSequence'?: (number | string | Long);
+  /**
+   * Present if the stop order that Hello reported has been released, and no other one stands.
+   */
+  'released'?: (_taa_v1_StopRelease | null);
 }
 
 /**
@@ -62,4 +67,8 @@ export interface Welcome__Output {
    * Sequence number of the device's last audit; 0 if there was none.
    */
   'lastSequence': (string);
+  /**
+   * Present if the stop order that Hello reported has been released, and no other one stands.
+   */
+  'released': (_taa_v1_StopRelease__Output | null);
 }

@@ -1,0 +1,63 @@
+import { asText } from '../../base/cbor-reader.js';
+import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
+import { MAX_PEOPLE, type People } from '../../verify/people.js';
+import { tellOfRelease } from '../concerns/notices.js';
+import { endHold } from '../recovery/hold.js';
+import { accept, refuse } from '../refusals.js';
+import { instant } from './fields.js';
+import { orderKind } from './kind.js';
+
+/** Devices in one order. More would not leave room for the staff in a signed statement. */
+export const MAX_RELEASED = 256;
+
+const names = (most: number): Field<readonly string[]> => ({
+  read: (reader, key) => reader.array(key, (value, path) => asText(value, { min: 1, max: 64 }, path), most),
+  write: (value) => value,
+});
+
+/** The names of the TAA's own people who are not suspended, sorted. */
+export const activeStaff = (
+  people: readonly Pick<People[number], 'name' | 'role' | 'suspended'>[],
+): string[] =>
+  people.flatMap(({ name, role, suspended }) => (suspended || role === 'subscriber' ? [] : [name])).sort();
+
+/**
+ * Ends the hold that a recovery put on these devices. The signers also confirm who belongs to the staff, because suspensions of people
+ * may be among the lost records.
+ */
+export const releaseHeld = orderKind(
+  orderFormat('releaseHeld', {
+    /** Names the recovery. Its leaf would not: two recoveries from one backup have the same. */
+    recoveredAt: instant,
+    devices: names(MAX_RELEASED),
+    staff: names(MAX_PEOPLE),
+    reason,
+  }),
+  {
+    since: 7,
+    notes: { recoveredAt: '`at` of the newest recovery', staff: 'all who are not suspended, sorted' },
+    roles: ['admin'],
+    approval: 'permits',
+    record: 'holdRelease',
+    repeats: ({ recoveredAt, devices, staff, reason }) => ({ recoveredAt, devices, staff, reason }),
+    obey: (turn, order, { record }) => {
+      const { recoveries, devices, people } = turn.state;
+      if (recoveries.at(-1)?.at !== order.recoveredAt)
+        return refuse('NOT_HELD', 'the order is not about the newest recovery; run taactl recovery review');
+      if (activeStaff(people.known).join('\n') !== order.staff.join('\n')) return refuse('STAFF_CHANGED');
+      const unknown = order.devices.find((id) => !devices.has(id));
+      if (unknown !== undefined) return refuse('DEVICE_UNKNOWN', `no device ${unknown} is registered`);
+      // Another order may have released some of them while this one waited for approval.
+      const held = [...new Set(order.devices)].flatMap((id) => {
+        const entry = devices.get(id);
+        return entry?.device.held === true ? [entry] : [];
+      });
+      if (held.length === 0) return refuse('NOT_HELD');
+      const leaf = record();
+      const released: string[] = [];
+      for (const entry of held) if (endHold(turn, entry, leaf, order.reason)) released.push(entry.device.id);
+      tellOfRelease(turn, leaf, released);
+      return accept(leaf);
+    },
+  },
+);

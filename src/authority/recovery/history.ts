@@ -1,0 +1,84 @@
+/** The recoveries that a cluster has gone through, in the replicated state and in its snapshot. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { CborObject } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { MAX_MEMBERSHIP_VERSION } from '../../verify/membership.js';
+import { decodeRecoveryOrder, orderedAt } from '../../verify/recovery.js';
+import { leafOrNull } from '../image-reading.js';
+import type { State } from '../state.js';
+
+/** A recovery under state machine version 7 or later. */
+export interface Recovery {
+  /** Of its record. */
+  readonly leaf: LeafIndex;
+  /** Cluster time of the last entry that survived. Whatever was recorded from then until `at` is lost. */
+  readonly lostFrom: TaiNs;
+  readonly at: TaiNs;
+  /** No later audit of any device has a lower number. */
+  readonly firstAudit: number;
+  /** The number that a notice at `leaf` would have; later ones count on from it with their leaves. */
+  readonly firstNotice: number;
+  /** Its number in the register; null if the register was full. */
+  readonly incident: number | null;
+}
+
+/** A recovery under any version. */
+export interface RecoveryView {
+  /** Records from this leaf on were made after the recovery. */
+  readonly leaf: LeafIndex;
+  /** When it was carried out. Before version 7 only the time of its order is known. */
+  readonly at: TaiNs;
+  /** Null before version 7, like `incident`. */
+  readonly lostFrom: TaiNs | null;
+  readonly incident: number | null;
+  /** False before version 7: then each node holds the devices and refuses the waiting orders itself (src/node/recovery). */
+  readonly isEnforcedByApply: boolean;
+}
+
+/** Oldest first. */
+export function recoveriesIn({ members, recoveries }: State): readonly RecoveryView[] {
+  const firstEnforced = recoveries[0]?.leaf ?? Infinity;
+  const earlier = members.changes.filter(
+    ({ allowed, inForce }) => allowed !== null && inForce < firstEnforced,
+  );
+  return [
+    ...earlier.map(({ order, inForce }) => ({
+      leaf: inForce,
+      at: orderedAt(decodeRecoveryOrder(order.statement)),
+      lostFrom: null,
+      incident: null,
+      isEnforcedByApply: false,
+    })),
+    ...recoveries.map(({ leaf, at, lostFrom, incident }) => ({
+      leaf,
+      at,
+      lostFrom,
+      incident,
+      isEnforcedByApply: true,
+    })),
+  ];
+}
+
+/** The leaf of the newest recovery if it was made before version 7, so that apply did not act on it; otherwise null. */
+export const unenforcedRecovery = ({ members, recoveries }: State): LeafIndex | null =>
+  recoveries.length > 0
+    ? null
+    : (members.changes.findLast(({ allowed }) => allowed !== null)?.inForce ?? null);
+
+/** Absent while there is none, as in the snapshots of earlier versions. */
+export const recoveriesBody = (recoveries: readonly Recovery[]): readonly CborObject[] | undefined =>
+  recoveries.length === 0 ? undefined : recoveries.map((recovery) => ({ ...recovery }));
+
+export const readRecoveries = (state: CborReader): readonly Recovery[] =>
+  state.has('recoveries') ? state.maps('recoveries', readRecovery, MAX_MEMBERSHIP_VERSION) : [];
+
+const readRecovery = (reader: CborReader): Recovery => ({
+  leaf: reader.uint('leaf'),
+  lostFrom: taiNs(reader.int64('lostFrom')),
+  at: taiNs(reader.int64('at')),
+  firstAudit: reader.uint('firstAudit'),
+  firstNotice: reader.uint('firstNotice'),
+  incident: leafOrNull(reader, 'incident'),
+});

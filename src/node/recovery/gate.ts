@@ -1,0 +1,121 @@
+/**
+ * Whether a device may have a session in a cluster that was recovered. It may not while the survivor is alone, while the device is held,
+ * or while it obeys a stop order whose record was lost: only people can end that stop, by entering it again and releasing it.
+ */
+
+import type { Ledger } from '../../audit/ledger.js';
+import type { Authority } from '../../authority/api.js';
+import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { recordOf } from '../../verify/audit-records.js';
+import type { Refusal, StopOrderMessage, StopReport } from '../../wire/messages.js';
+import type { CaughtUp } from '../caught-up.js';
+import { CATCHING_UP } from '../condition.js';
+import type { Holds } from './holds.js';
+import { hasOwnCause, type ReportedStops } from './reported-stops.js';
+import { aloneRefusal } from './survivor.js';
+
+export interface GateParts {
+  readonly authority: Pick<Authority, 'device' | 'membership' | 'recoveries'>;
+  readonly ledger: Pick<Ledger, 'size' | 'leaf'>;
+  readonly holds: Pick<Holds, 'isHeld' | 'isCurrent'>;
+  readonly caughtUp: Pick<CaughtUp, 'isSo'>;
+  readonly reported: ReportedStops;
+}
+
+export interface Barred {
+  readonly refusal: Refusal;
+  /** A stop that people ordered, and that stands. The device is told of it before it is refused. */
+  readonly stop: StopOrderMessage | null;
+}
+
+const HELD: Refusal = {
+  reason: 'CLIENT_HELD',
+  detail:
+    'the TAA was recovered after a loss of records, and holds every device until its operator releases it (taactl recovery review)',
+};
+
+const notOnRecord = ({ order }: StopOrderMessage): Refusal => ({
+  reason: 'STOP_NOT_ON_RECORD',
+  detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again (taactl recovery review) before it can be released`,
+});
+
+/** Earlier SDKs show a reason that they do not know as an internal error or a fault of the network. They show the detail as it is. */
+const earlierReasons: Readonly<Record<string, string>> = {
+  CLIENT_HELD: 'CLIENT_STOPPED',
+  SECOND_MEMBER_NEEDED: 'NO_QUORUM',
+};
+
+const forEarlierSdk = ({ reason, detail }: Refusal): Refusal => ({
+  reason: earlierReasons[reason] ?? reason,
+  detail,
+});
+
+export class RecoveryGate {
+  readonly #parts: GateParts;
+
+  constructor(parts: GateParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * @param report undefined: the SDK does not report stops
+   * @param done null admits the device; then any stop that it reported is either replaced by the one that stands, or released
+   */
+  judge(device: string, report: StopReport | undefined, done: (barred: Barred | null) => void): void {
+    const { authority, reported, caughtUp } = this.#parts;
+    if (authority.recoveries().length === 0) {
+      done(null);
+      return;
+    }
+    const obeyed = report?.stop ?? null;
+    if (obeyed === null) reported.forgetReplaced(device);
+    this.#isOnRecord(device, obeyed, (isOnRecord) => {
+      // A node that is behind cannot tell a lost stop from a new one.
+      if (isOnRecord === null || (!isOnRecord && !caughtUp.isSo)) {
+        done({ refusal: CATCHING_UP, stop: null });
+        return;
+      }
+      const standing = authority.device(device)?.stop ?? null;
+      const own = standing !== null && hasOwnCause(standing) ? standing : null;
+      const lost = isOnRecord || own !== null ? null : obeyed;
+      reported.note(device, { isSupported: report !== undefined, lost });
+      const refusal = this.#refusal(device, lost);
+      const stop = own === null ? null : { order: own.leaf, reason: own.reason };
+      done(
+        refusal === null ? null : { refusal: report === undefined ? forEarlierSdk(refusal) : refusal, stop },
+      );
+    });
+  }
+
+  #refusal(device: string, lost: StopOrderMessage | null): Refusal | null {
+    const { authority, holds } = this.#parts;
+    const alone = aloneRefusal(authority);
+    if (alone !== null) return alone;
+    if (holds.isHeld(device)) return holds.isCurrent ? HELD : CATCHING_UP;
+    return lost === null ? null : notOnRecord(lost);
+  }
+
+  /** @param done true also if there is no stop, or one that needs no record; null if this node cannot read the log there yet */
+  #isOnRecord(
+    device: string,
+    stop: StopOrderMessage | null,
+    done: (isOnRecord: boolean | null) => void,
+  ): void {
+    const { ledger, reported } = this.#parts;
+    // The hold of the newest recovery takes the place of an earlier hold.
+    if (stop === null || stop.reason === HOLD_REASON || reported.isReplaced(device, stop)) done(true);
+    else if (stop.order >= ledger.size) done(false);
+    else
+      ledger.leaf(stop.order, (_error, leaf) =>
+        done(leaf === undefined ? null : isRecordOf(leaf, device, stop)),
+      );
+  }
+}
+
+/** After a recovery another record stands at the leaf of a lost one. */
+function isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
+  const record = recordOf(leaf);
+  return (
+    record?.get('type') === 'stopOrder' && record.get('device') === device && record.get('reason') === reason
+  );
+}

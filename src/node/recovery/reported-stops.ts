@@ -1,0 +1,72 @@
+/**
+ * What devices have told this node about their stop orders after a recovery. It is kept in memory only: a device that is refused tries
+ * again, at one node after the other, and reports its stop each time.
+ */
+
+import type { AuthorityEvent } from '../../authority/api.js';
+import type { Stop } from '../../authority/model.js';
+import { HOLD_REASON, isOrderedStop } from '../../authority/recovery/hold.js';
+import type { StopOrderMessage } from '../../wire/messages.js';
+import type { Notifier } from '../environment.js';
+
+export interface ReportedStop {
+  /** False: the SDK of the device is too old to report stops. */
+  readonly isSupported: boolean;
+  /** A stop that the device obeys, that is not in the log, and that nobody has entered again. */
+  readonly lost: StopOrderMessage | null;
+}
+
+/** The longest reason that a stop order can have. */
+const MAX_REASON = 256;
+
+/** Whether people stopped the device for a cause of its own. Before version 7 they also sign a stop only to end a hold. */
+export const hasOwnCause = (stop: Stop): boolean => isOrderedStop(stop) && stop.reason !== HOLD_REASON;
+
+export class ReportedStops {
+  readonly #notifier: Notifier;
+  readonly #reports = new Map<string, ReportedStop>();
+  /** By device: the number of the lost stop that people have entered again since it was reported. */
+  readonly #replaced = new Map<string, number>();
+
+  constructor(notifier: Notifier) {
+    this.#notifier = notifier;
+  }
+
+  of(device: string): ReportedStop | undefined {
+    return this.#reports.get(device);
+  }
+
+  note(device: string, { isSupported, lost }: ReportedStop): void {
+    const known = this.#reports.get(device)?.lost?.order;
+    this.#reports.set(device, {
+      isSupported,
+      lost: lost && { order: lost.order, reason: lost.reason.slice(0, MAX_REASON) },
+    });
+    if (lost === null || lost.order === known) return;
+    const message = `device ${device} obeys stop order ${lost.order}, whose record was lost; enter it again with taactl recovery review`;
+    this.#notifier.notify({ severity: 'alarm', code: 'STOP_NOT_ON_RECORD', message });
+  }
+
+  /** Whether people have stopped the device again since it reported this stop. The release of their order then ends both. */
+  isReplaced(device: string, { order }: StopOrderMessage): boolean {
+    return this.#replaced.get(device) === order;
+  }
+
+  /** The device has dropped the stop that it reported, so a stop with the same number would be another one. */
+  forgetReplaced(device: string): void {
+    this.#replaced.delete(device);
+  }
+
+  applied(event: AuthorityEvent): void {
+    if (event.kind === 'deviceRemoved') {
+      this.#reports.delete(event.device.id);
+      this.#replaced.delete(event.device.id);
+    }
+    if (event.kind !== 'stopOrdered') return;
+    const { id, stop } = event.device;
+    const lost = this.#reports.get(id)?.lost ?? null;
+    if (lost === null || stop === null || !hasOwnCause(stop)) return;
+    this.#replaced.set(id, lost.order);
+    this.#reports.set(id, { isSupported: true, lost: null });
+  }
+}
