@@ -17,7 +17,9 @@ export const faultAt = (file: string, line: number, fault: string, cause?: unkno
 /** @throws CliError usage with the line */
 export function rowsIn(file: string, bytes: Uint8Array): readonly Row[] {
   try {
-    return /\.ya?ml$/i.test(file) ? rowsOfYaml(file, textOf(bytes)) : rowsOfTable(file, readTable(bytes));
+    return /\.ya?ml$/i.test(file)
+      ? rowsOfYaml(file, textOf(bytes))
+      : rowsOfTable(file, readTable(bytes, isHeader));
   } catch (cause) {
     if (cause instanceof TableError || cause instanceof YamlError)
       throw faultAt(file, cause.line, cause.message, cause);
@@ -26,11 +28,13 @@ export function rowsIn(file: string, bytes: Uint8Array): readonly Row[] {
 }
 
 /** A title and remarks may stand above the header: the header is the first row that names a kind and a title. */
+function isHeader(cells: readonly string[]): boolean {
+  const named = cells.map(columnNamed);
+  return named.includes('kind') && named.includes('title');
+}
+
 function rowsOfTable(file: string, rows: readonly TableRow[]): readonly Row[] {
-  const at = rows.findIndex(({ cells }) => {
-    const named = cells.map(columnNamed);
-    return named.includes('kind') && named.includes('title');
-  });
+  const at = rows.findIndex(({ cells }) => isHeader(cells));
   const header = rows[at];
   if (header === undefined)
     throw faultAt(file, rows[0]?.line ?? 1, `no row names the columns; they are ${columnNames.join(', ')}`);

@@ -4,6 +4,7 @@
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
+import { hexOf } from '../base/bytes.js';
 import { textOf } from './named-file.js';
 
 export class TableError extends Error {
@@ -27,10 +28,22 @@ export interface TableRow {
 
 const separators = [',', ';', '\t'] as const;
 
-/** All rows that are not empty. @throws TableError */
-export function readTable(bytes: Uint8Array): readonly TableRow[] {
+/** The header is sought among so many lines. */
+const HEAD_LINES = 100;
+
+type IsHeader = (cells: readonly string[]) => boolean;
+
+/**
+ * All rows that are not empty.
+ * @param isHeader recognises the row that names the columns, which decides the separator; by default the first with several cells
+ * @throws TableError
+ */
+export function readTable(
+  bytes: Uint8Array,
+  isHeader: IsHeader = (cells) => cells.length > 1,
+): readonly TableRow[] {
   const text = decoded(bytes);
-  const delimiter = separatorOf(text);
+  const delimiter = separatorOf(text, isHeader);
   try {
     const records = parse(text, {
       delimiter,
@@ -59,30 +72,68 @@ export function readTable(bytes: Uint8Array): readonly TableRow[] {
   }
 }
 
-/** The separator that most lines have the same number of. */
-function separatorOf(text: string): string {
-  const lines = text.split(/\r\n?|\n/, 50).filter((line) => line.trim() !== '');
-  const agreeing = (separator: string): number => {
-    const counts = lines.map((line) => line.split(separator).length).filter((count) => count > 1);
-    return Math.max(0, ...counts.map((count) => count * counts.filter((other) => other === count).length));
-  };
-  return [...separators].sort((a, b) => agreeing(b) - agreeing(a))[0] ?? ',';
+/** Only the header can tell: the other rows may have any number of the other separators within their cells. */
+function separatorOf(text: string, isHeader: IsHeader): string {
+  for (const line of text.split(/\r\n?|\n/, HEAD_LINES)) {
+    const [best] = separators
+      .map((separator) => ({
+        separator,
+        cells: line.split(separator).map((cell) => cell.replaceAll('"', '').trim()),
+      }))
+      .filter(({ cells }) => isHeader(cells))
+      .sort((a, b) => b.cells.length - a.cells.length);
+    if (best !== undefined) return best.separator;
+  }
+  return ',';
 }
 
+const SAVE_AS_UTF8 = 'save the file as CSV (UTF-8)';
+
 function decoded(bytes: Uint8Array): string {
-  if (bytes[0] === 0x50 && bytes[1] === 0x4b)
+  // The signatures of .xlsx and .ods, and of .xls.
+  if (['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4))))
     throw new TableError(1, 'this is a workbook; save the sheet as CSV (UTF-8) and name that file');
   const text = textOf(bytes);
   if (!text.includes('\ufffd')) return text;
+  const line = text.slice(0, text.indexOf('\ufffd')).split(/\r\n?|\n/).length;
+  // Damaged UTF-8 is often valid Shift_JIS, and would be read as nonsense.
+  const isMostlyUnicode =
+    text.replace(/[\p{ASCII}\ufffd]/gu, '').length > 2 * text.replace(/[^\ufffd]/g, '').length;
+  if (isMostlyUnicode || Buffer.from(bytes).includes('\ufffd'))
+    throw new TableError(line, `a character is damaged (\ufffd); type it again, and ${SAVE_AS_UTF8}`);
+  const japanese = shiftJisOf(bytes);
+  if (japanese !== null && hasJapaneseWord(bytes)) return japanese;
+  const western = firstForeignWord(new TextDecoder('windows-1252').decode(bytes));
+  throw new TableError(
+    line,
+    japanese === null
+      ? `the text is neither in UTF-8 nor in Shift_JIS (in Windows-1252 it would have ${western}); ${SAVE_AS_UTF8}`
+      : `the encoding is in doubt: Shift_JIS gives ${firstForeignWord(japanese)}, and Windows-1252 ${western}; ${SAVE_AS_UTF8}`,
+  );
+}
+
+/** What Excel in Japan calls CSV. Null if the bytes are not that. */
+function shiftJisOf(bytes: Uint8Array): string | null {
   try {
-    // What Excel in Japan calls CSV.
     return new TextDecoder('shift_jis', { fatal: true }).decode(bytes);
-  } catch (cause) {
-    const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
-    throw new TableError(
-      line,
-      'the text is neither in UTF-8 nor in Shift_JIS; save the file as CSV (UTF-8)',
-      { cause },
-    );
+  } catch {
+    return null;
   }
 }
+
+/**
+ * An accented letter or a curly quote of Windows-1252 and the letter behind it are a valid kanji in Shift_JIS. But two characters in
+ * a row with a first byte from 81 to 9F (kana and the common kanji) practically never arise that way.
+ */
+function hasJapaneseWord(shiftJis: Uint8Array): boolean {
+  for (let at = 0, run = 0; at < shiftJis.length; at++) {
+    const byte = shiftJis[at] ?? 0;
+    run = byte >= 0x81 && byte <= 0x9f ? run + 1 : 0;
+    if (run === 2) return true;
+    if (run === 1 || byte >= 0xe0) at++;
+  }
+  return false;
+}
+
+const firstForeignWord = (text: string): string =>
+  JSON.stringify(/\w{0,20}\P{ASCII}[^\s,;"]{0,20}/u.exec(text)?.[0]);

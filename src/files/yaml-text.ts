@@ -52,6 +52,7 @@ const wordsFor = ({ code, message }: { readonly code: string; readonly message: 
 /** What came along from a web page or an input method looks right, and the parser's words would not help. Null for nothing. */
 function pasted(line: string): string | null {
   if (line.startsWith('```')) return 'the line with ``` belongs to a web page; remove it';
+  if (/^ *\t/.test(line)) return 'the line is indented with a tab; YAML takes only spaces there';
   const [found] = /[\u00a0\u2000-\u200b\u202f\u3000\uff1a]/.exec(line) ?? [];
   if (found === undefined) return null;
   const name = found === '\uff1a' ? 'a full-width colon' : 'a special space';

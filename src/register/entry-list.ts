@@ -24,11 +24,18 @@ const columns = {
 
 export type Column = keyof typeof columns;
 
-/** Without what people type in one way or another: case, full-width letters, blanks around it. */
-export const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+/** Without what people type in one way or another: case, full-width letters, kinds of blanks, invisible characters. */
+export const plain = (text: string): string =>
+  text
+    .normalize('NFKC')
+    .replace(/\p{Cf}/gu, '')
+    .replace(/\s+/g, ' ')
+    .trim()
+    .toLowerCase();
 
 /** What people write where a day would stand, to say that there is none. */
-export const meansNone = (text: string): boolean => /^(|none|n\/a|[-‐–—―ー]+|なし|無し)$/.test(plain(text));
+export const meansNone = (text: string): boolean =>
+  /^(|none|n\/a|never|indefinite|unlimited|[-‐–—―ー−]+|(期限|該当)?(なし|無し)|無期限)$/.test(plain(text));
 
 /** Null: no column is called so. */
 export const columnNamed = (header: string): Column | null =>
@@ -78,8 +85,8 @@ export function entryOf(cells: Cells): ListedEntry | Fault {
   const reader = readers.find((name) => name === plain(cells.readers ?? ''));
   if (reader === undefined && (cells.readers ?? '').trim() !== '')
     return { fault: `readers is one of ${readers.join(', ')}, not ${JSON.stringify(cells.readers)}` };
-  const sites = several(cells.sites, /[,;、\n]/);
-  const subscribers = several(cells.subscribers, /[,;、\n]/);
+  const sites = several(cells.sites, /[,;、，；\r\n]/);
+  const subscribers = several(cells.subscribers, /[,;、，；\r\n]/);
   if (kind === 'taa-policy') return { fault: NOT_BY_HAND };
   if (entryKinds[kind].each === 'site' && sites.length === 0)
     return { fault: `a ${kind} belongs to a site; name it in the column site` };

@@ -53,6 +53,7 @@ test('faults are one sentence with the line', (t) => {
     fault('node: tokyo\n---\nnode: osaka\n'),
     '2: a second document begins here (---); leave one in the file',
   );
+  t.is(fault('- a: 1\n\tb: 2\n'), '2: the line is indented with a tab; YAML takes only spaces there');
   t.is(fault('a: 1\nname: \ufffd\ufffd\n'), '2: the text is not in UTF-8; save the file as UTF-8');
   t.is(fault('a: 1\nb:\u00a0c\n'), '2: the line holds a special space (U+00A0); write a plain one');
   t.is(fault('a: 1\nb：c\n'), '2: the line holds a full-width colon (U+FF1A); write a plain one');

@@ -5,6 +5,7 @@ import { responsibleAs, sitesAs, subscribersAs } from '../../cmd/taactl/entry-na
 import { parseDay, plainFields, textsDocument } from '../../cmd/taactl/entry-options.js';
 import { rowsIn } from '../../cmd/taactl/register-list-file.js';
 import { documentOf } from '../../src/operator/documents.js';
+import { entryOf } from '../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../src/register/texts.js';
 import { text } from '../verify/random.js';
 
@@ -26,6 +27,29 @@ test('a comma in a title cut it short', (t) => {
   t.like(rowsIn('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
     { cells: { title: 'Course, spring' } },
   ]);
+});
+
+test('the header decides the separator, whatever the cells and a title hold', (t) => {
+  const sites = 'tokyo;osaka;fukuoka;sapporo';
+  const rows = (list: string) => rowsIn('a.csv', text(list)).map(({ cells }) => cells);
+  t.like(rows(`Papers; 2027; all; sites\nkind,title,site\n${`a,t,${sites}\n`.repeat(5)}`), [
+    { title: 't', sites },
+  ]);
+  t.like(rows(`Papers, 2027\n"kind";"title"\n${'a;one, two, three, four\n'.repeat(5)}`), [
+    { title: 'one, two, three, four' },
+  ]);
+  t.like(rows('\u200b種類\t件名\tValid　Until\na\tb,c;d,e;f\t無期限\n'), [
+    { title: 'b,c;d,e;f', until: '無期限' },
+  ]);
+  t.like(entryOf({ kind: 'ＴＲＡＩＮＩＮＧ\u200b', title: 't', sites: 'tokyo，osaka；kobe' }), {
+    kind: 'training',
+    fields: { sites: ['tokyo', 'osaka', 'kobe'] },
+  });
+});
+
+test('a paper may be valid without an end', (t) => {
+  for (const until of ['無期限', '期限なし', 'Indefinite', '－'])
+    t.deepEqual(plainFields({ until }), { until: null });
 });
 
 test('a long note was taken, and then the entry had neither note nor title', (t) => {
