@@ -1,8 +1,15 @@
-/** The files that `taactl cert` takes: certificates, receipts, brackets. A wrong kind is told as one, with the right one. */
+/** The files that `taactl cert` takes: certificates, receipts, brackets, doubts files. A wrong kind is told as one, with the right one. */
 
+import { existsSync } from 'node:fs';
+import { join, parse } from 'node:path';
 import { withoutArmour } from '../../src/base/base64.js';
 import { CborError } from '../../src/base/cbor.js';
+import { DerError } from '../../src/base/der.js';
+import { CertificateError, type Certificate } from '../../src/base/x509.js';
+import { CmsError, readSignedData } from '../../src/verify/cms.js';
+import { decodeStatement, StatementError, type TimeAuditStatement } from '../../src/verify/statement.js';
 import { isSignedData } from '../../src/verify/file-kinds.js';
+import { isDoubtsFile } from '../../src/verify/moment.js';
 import { decodeReceipt } from '../../src/verify/receipt.js';
 import { usageError } from './outcome.js';
 import { readFileOf } from './trust.js';
@@ -15,10 +22,39 @@ export interface Given {
   readonly receipt: Uint8Array | null;
 }
 
+export const NO_EVIDENCE =
+  'is neither a certificate nor a receipt, and no bracket or doubts file that this version reads';
+
 const DER_SEQUENCE = 0x30;
 
+export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
+  withoutArmour(readFileOf(flag, file));
+
+/**
+ * The doubts files among the arguments, and that of --doubts. If neither names one, NAME.doubts beside the first argument is
+ * used, as `cert get` writes it: a script that was written before there were doubts then hears of them, too.
+ */
+export function doubtsFilesOf(
+  named: readonly string[],
+  option: string | undefined,
+): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
+  const given = named
+    .map((name) => ({ name, bytes: readEvidenceFile(name) }))
+    .filter(({ bytes }) => isDoubtsFile(bytes));
+  const { dir, name: base } = parse(named[0] ?? '');
+  const beside = join(dir, `${base}.doubts`);
+  const name = option ?? (given.length === 0 && existsSync(beside) ? beside : null);
+  if (name === null) return given;
+  const bytes = readEvidenceFile(name, '--doubts');
+  if (!isDoubtsFile(bytes))
+    throw usageError(
+      `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
+    );
+  return [...given, { name, bytes }];
+}
+
 export function readGiven(file: string): Given {
-  const bytes = withoutArmour(readFileOf('FILE', file));
+  const bytes = readEvidenceFile(file);
   return bytes[0] === DER_SEQUENCE
     ? { certificate: bytes, receipt: null }
     : { certificate: null, receipt: bytes };
@@ -34,9 +70,7 @@ export const certificateIn = ({ certificate, receipt }: Given): Uint8Array =>
  */
 export function givenToVerify(file: string, receipt: string | undefined): Given {
   const given = readGiven(file);
-  const certificate = asGiven(`FILE: ${file} is neither a certificate nor a receipt`, () =>
-    certificateIn(given),
-  );
+  const certificate = asFormat(`FILE: ${file} ${NO_EVIDENCE}`, () => certificateIn(given));
   if (given.certificate !== null && !isSignedData(certificate))
     throw usageError(
       `FILE: ${file} is no time-audit certificate; give the .p7m of the audit, or its receipt`,
@@ -45,16 +79,34 @@ export function givenToVerify(file: string, receipt: string | undefined): Given 
   const beside = readFileOf('--receipt', receipt);
   if (isSignedData(withoutArmour(beside)))
     throw usageError(`--receipt: ${receipt} is a certificate; were the two files exchanged?`);
-  asGiven(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
+  asFormat(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
   return { certificate, receipt: beside };
 }
 
+export interface ReadCertificate {
+  readonly der: Uint8Array;
+  readonly statement: TimeAuditStatement;
+  readonly signer: Certificate;
+}
+
+/** Without verifying it. Call it within `asFormat`. */
+export function statementIn(der: Uint8Array): ReadCertificate {
+  const { content, signer } = readSignedData(der);
+  return { der, statement: decodeStatement(content), signer };
+}
+
 /** @param otherwise begins the message @throws CliError usage when the bytes cannot be read */
-function asGiven<T>(otherwise: string, read: () => T): T {
+export function asFormat<T>(otherwise: string, read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    if (!(cause instanceof CborError)) throw cause;
+    const isFormat =
+      cause instanceof CborError ||
+      cause instanceof CmsError ||
+      cause instanceof DerError ||
+      cause instanceof StatementError ||
+      cause instanceof CertificateError;
+    if (!isFormat) throw cause;
     throw usageError(`${otherwise}: ${cause.message}`, { cause });
   }
 }

@@ -1,39 +1,36 @@
-/** `taactl cert get`: evidence of any age from the log: the certificate of one audit, or the bracket around a moment. */
+/**
+ * `taactl cert get`: evidence of any age from the log, the certificate of one audit or the bracket around a moment, and with it the
+ * current doubts file of the device.
+ */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileKinds } from '../../src/files/named-file.js';
-import type { TaiInterval } from '../../src/time/types.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
+import type { EvidenceSource, FetchedDoubts } from '../../src/auditor/evidence-source.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import type { Asked } from '../../src/verify/moment.js';
+import { isDoubtsFile, readQuestion, type Asked } from '../../src/verify/moment.js';
 import { decodeReceipt } from '../../src/verify/receipt.js';
-import { parseTimeStampToken } from '../../src/verify/time-stamp-token.js';
-import { askedIn, judge } from './cert-verify.js';
+import { readEvidenceFile } from './cert-files.js';
+import { answerMoment, askedIn, finalFlag } from './cert-verify.js';
 import { deviceNamed, theDevice } from './devices.js';
-import { usageError } from './outcome.js';
-import {
-  deviceId,
-  printFields,
-  resolveFlags,
-  withConnection,
-  type Connected,
-  type GlobalFlags,
-  type Session,
-} from './settings.js';
-import { readFileOf, readGenesisFile } from './trust.js';
-import { command, needed, optional } from './options.js';
+import type { Fields } from './moment-text.js';
+import { command, flag, needed, optional } from './options.js';
+import { CliError, exitCodes, usageError } from './outcome.js';
+import { replaceFile } from './output.js';
+import { deviceId, print, resolveFlags, withConnection, type GlobalFlags, type Session } from './settings.js';
+import { renderFields } from './table.js';
+import { readGenesisFile } from './trust.js';
 
 interface Wanted extends GlobalFlags {
   readonly device: string;
   readonly out: string;
   readonly dataDir?: string | undefined;
+  readonly final?: boolean | undefined;
 }
 
 export const getCommand = command(
   'get <device> [sequence]',
-  'fetch evidence of any age: the certificate of one audit with its receipt, or with --at or --token all about a moment',
+  'fetch evidence of any age with the doubts file: the certificate of one audit, or with --at or --token all about a moment',
   (sub) =>
     sub
       .positional('device', deviceId)
@@ -44,15 +41,23 @@ export const getCommand = command(
         optional('the same around the time at which this time-stamp token was made (RFC 3161)'),
       )
       .conflicts('at', 'token')
-      .option('out', needed('writes OUT.receipt and OUT.p7m, or for a moment OUT.bracket'))
+      .option('doubts-only', flag('fetch only the current doubts file, for evidence that you have'))
+      .option('final', finalFlag)
+      .option('out', needed('writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket'))
       .option('data-dir', optional('from a copied data directory, when no node runs any more')),
   async (flags, session) => {
     const { sequence } = flags;
     const asked = askedIn(flags);
-    if ((sequence === undefined) === (asked === null))
-      throw usageError('give the number of an audit, or --at TIME or --token FILE for all about a moment');
+    if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
+      throw usageError(
+        'give the number of an audit, or --at TIME or --token FILE for all about a moment, or --doubts-only',
+      );
+    if (flags.final && asked === null)
+      throw usageError('--final is for the answer about a moment; judge a receipt with taactl cert verify');
+    requireReplaceable(`${flags.out}.doubts`);
     if (asked !== null) await getBracket(flags, session, asked);
     else if (sequence !== undefined) await getReceipt(flags, session, sequence);
+    else await getDoubts(flags, session);
   },
 );
 
@@ -60,90 +65,81 @@ function requireNew(names: readonly string[]): void {
   for (const name of names) if (existsSync(name)) throw usageError(`${name} exists; choose another --out`);
 }
 
-async function readerFor({ connection }: Connected, device: string) {
-  const { LogReader } = await import('../../src/operator/log-reader.js');
-  const { OwnLog } = await import('../../src/operator/own-log.js');
-  return connection.isOfSubscriber ? new OwnLog(connection, device) : new LogReader(connection);
+/** A doubts file is replaced by the next one, like a revocation list. Nothing else is overwritten. */
+function requireReplaceable(name: string): void {
+  if (existsSync(name) && !isDoubtsFile(readEvidenceFile(name, '--out'))) requireNew([name]);
 }
 
-// ---- one audit -----------------------------------------------------------------------------------------------------
+async function withSource<T>(
+  flags: Wanted,
+  session: Session,
+  work: (source: EvidenceSource) => Promise<T>,
+): Promise<T> {
+  const { clusterSource, directorySource } = await import('../../src/auditor/evidence-source.js');
+  if (flags.dataDir !== undefined) {
+    const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
+    return withDirectoryLog(flags.dataDir, (log) =>
+      work(directorySource(log, theDevice(log.devices, flags.device))),
+    );
+  }
+  // An unknown device is refused at once; the whole log would be read for it.
+  return withConnection(flags, session, async (connected) =>
+    work(clusterSource(connected.connection, await deviceNamed(connected, flags.device))),
+  );
+}
+
+/** @returns what to print about it */
+async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts) {
+  const name = `${out}.doubts`;
+  if (doubts.ok) await replaceFile(name, doubts.file, 0o644);
+  const fields: Fields = [['doubts file', doubts.ok ? name : `not written: ${doubts.message}`]];
+  return { fields, document: doubts.ok ? { doubts: name } : { doubts: null, doubtsMissing: doubts.message } };
+}
+
+async function getDoubts(flags: Wanted, session: Session): Promise<void> {
+  const doubts = await withSource(flags, session, (source) => source.doubts());
+  if (!doubts.ok) throw new CliError(exitCodes.failed, 'NO_DOUBTS_FILE', doubts.message);
+  const { document, fields } = await writeDoubts(flags, doubts);
+  print(session, flags, document, () => renderFields(fields));
+}
 
 async function getReceipt(flags: Wanted, session: Session, sequence: number): Promise<void> {
   if (!Number.isSafeInteger(sequence) || sequence < 1) throw usageError('SEQUENCE is a whole number from 1');
   const names = { receipt: `${flags.out}.receipt`, certificate: `${flags.out}.p7m` };
   requireNew(Object.values(names));
-  const receipt = await fetchReceipt(flags, session, sequence);
+  const [receipt, doubts] = await withSource(
+    flags,
+    session,
+    async (source) => [await source.receipt(sequence), await source.doubts()] as const,
+  );
   const { writeTogether } = await import('../../src/operator/new-files.js');
   writeTogether([
     { file: names.receipt, contents: receipt },
     { file: names.certificate, contents: decodeReceipt(receipt).certificate },
   ]);
-  printFields(session, flags, names);
+  const { document, fields } = await writeDoubts(flags, doubts);
+  print(session, flags, { ...names, ...document }, () => renderFields([...Object.entries(names), ...fields]));
 }
-
-async function fetchReceipt(flags: Wanted, session: Session, sequence: number): Promise<Uint8Array> {
-  const { receiptFromLog, receiptOf } = await import('../../src/auditor/receipt-from-log.js');
-  if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
-    return withDirectoryLog(flags.dataDir, (log) =>
-      receiptFromLog(log, theDevice(log.devices, flags.device).device, sequence),
-    );
-  }
-  return withConnection(flags, session, async (connected) => {
-    // Refused at once; the whole log would be read for a device that is not in it.
-    const { device } = await deviceNamed(connected, flags.device);
-    return receiptOf(await readerFor(connected, device), device, sequence);
-  });
-}
-
-// ---- a moment ------------------------------------------------------------------------------------------------------
 
 async function getBracket(flags: Wanted, session: Session, asked: Asked): Promise<void> {
-  const name = `${flags.out}.bracket`;
-  requireNew([name]);
-  const moment = momentOf(asked);
+  const file = `${flags.out}.bracket`;
+  requireNew([file]);
+  const question = readQuestion(asked);
+  if ('ok' in question) throw usageError(`--token: ${question.message}`);
   const given = resolveFlags(flags, session).genesis;
-  const { bracket, genesis } = await fetchBracket(flags, session, moment);
-  const { writeTogether } = await import('../../src/operator/new-files.js');
-  writeTogether([{ file: name, contents: bracket }]);
-  // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
-  const trusted = given === undefined ? verifyGenesis(genesis, nodeVerifier) : readGenesisFile(given);
-  const { genesis: own, hash } = trusted;
-  judge(
-    flags,
-    session,
-    [bracket],
-    asked,
-    { genesis: own, hash: hexOf(hash), isTheirs: given === undefined },
-    [['bracket', name]],
+  const { evidenceOfMoment } = await import('../../src/auditor/evidence-source.js');
+  const { bracket, doubts, files, genesisFile, name } = await withSource(flags, session, (source) =>
+    evidenceOfMoment(source, asked, question.when),
   );
-}
-
-function momentOf(asked: Asked): TaiInterval {
-  if ('atUtc' in asked) return asked.atUtc;
-  if ('at' in asked) return asked.at;
-  const token = parseTimeStampToken(asked.token);
-  if (typeof token === 'string') throw usageError(`--token: ${token}`);
-  return token.made;
-}
-
-async function fetchBracket(flags: Wanted, session: Session, moment: TaiInterval) {
-  const { bracketFromLog } = await import('../../src/auditor/bracket-from-log.js');
-  const { dataDir } = flags;
-  if (dataDir !== undefined) {
-    const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
-    const bracket = await withDirectoryLog(dataDir, (log) =>
-      bracketFromLog(log, theDevice(log.devices, flags.device).device, moment),
-    );
-    return { bracket, genesis: readFileOf('--data-dir', join(dataDir, 'genesis'), fileKinds.genesis) };
-  }
-  return withConnection(flags, session, async (connected) => {
-    const { device, lastSequence } = await deviceNamed(connected, flags.device);
-    const reader = await readerFor(connected, device);
-    const { value } = await connected.connection.call('GetGenesis', {});
-    return {
-      bracket: await bracketFromLog(reader, device, moment, Number(lastSequence)),
-      genesis: new Uint8Array(value.genesis),
-    };
+  const { writeTogether } = await import('../../src/operator/new-files.js');
+  writeTogether([{ file, contents: bracket }]);
+  const { document, fields } = await writeDoubts(flags, doubts);
+  // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
+  const { genesis, hash } =
+    given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
+  answerMoment({ flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined }, files, asked, {
+    name,
+    fields: [['bracket', file], ...fields],
+    document: { bracket: file, ...document },
   });
 }

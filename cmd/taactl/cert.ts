@@ -1,14 +1,25 @@
 /** `taactl cert …`: time-audit certificates: show what one states, fetch its receipt, verify both offline. */
 
 import { posixLabel } from '../../src/base/calendar.js';
-import { CborError } from '../../src/base/cbor.js';
-import { CmsError, readSignedData } from '../../src/verify/cms.js';
-import { DerError } from '../../src/base/der.js';
-import { decodeStatement, StatementError, type TimeAuditStatement } from '../../src/verify/statement.js';
-import { CertificateError, type Certificate } from '../../src/base/x509.js';
+import type { TimeAuditStatement } from '../../src/verify/statement.js';
 import type { LaterKnown } from '../../src/auditor/later-known.js';
+import { nodeVerifier } from '../../src/base/crypto.js';
+import type { Findings } from '../../src/verify/answer/findings.js';
+import { leapTableOf } from '../../src/verify/answer/leap-seconds.js';
+import type { Line } from '../../src/verify/answer/text.js';
+import { describeFindings } from '../../src/verify/answer/words.js';
+import { trustOfGenesis } from '../../src/verify/certificate-bundle.js';
+import { verifyGenesis } from '../../src/verify/genesis.js';
 import { jsonOf } from './answers.js';
-import { certificateIn, readGiven } from './cert-files.js';
+import { contentsOf } from './cert-contents.js';
+import {
+  asFormat,
+  certificateIn,
+  NO_EVIDENCE,
+  readGiven,
+  statementIn,
+  type ReadCertificate,
+} from './cert-files.js';
 import { exportFiles } from './cert-export.js';
 import { getCommand } from './cert-get.js';
 import { pageCommand } from './cert-page.js';
@@ -16,9 +27,12 @@ import { verifyCommand } from './cert-verify.js';
 import { factJson, factTable } from './clock-history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
 import { formatNs } from './durations.js';
-import { usageError } from './outcome.js';
+import { deviceNamed } from './devices.js';
+import { findingsJson, lineFields, printFirstLine } from './moment-text.js';
+import { readGenesisFile } from './trust.js';
+import { exitCodes, usageError } from './outcome.js';
 import type { Json } from './output.js';
-import { print, withConnection, type GlobalFlags, type Session } from './settings.js';
+import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from './settings.js';
 import { fieldsOf, renderFields } from './table.js';
 import { command, flag, group, needed, optional } from './options.js';
 
@@ -26,16 +40,32 @@ import { command, flag, group, needed, optional } from './options.js';
 
 const show = command(
   'show <file>',
-  'every field of a certificate or receipt, without verifying it',
+  'what a certificate, receipt, bracket or doubts file holds, without verifying it',
   (sub) =>
     sub
-      .positional('file', needed('certificate or receipt'))
-      .option('later', flag('add from the log how the measurement was confirmed, and later corrections'))
+      .positional('file', needed('certificate, receipt, bracket or doubts file'))
+      .option(
+        'later',
+        flag(
+          'ask the cluster whether the certificate is in doubt, how it was confirmed, and for corrections',
+        ),
+      )
       .option(
         'export',
         optional('instead of showing it, write EXPORT.p7m and EXPORT.pem, which OpenSSL verifies'),
       ),
   async (flags, session) => {
+    const contents = contentsOf(flags.file);
+    if (contents !== null) {
+      if (flags.later || flags.export !== undefined)
+        throw usageError(
+          `--later and --export take one certificate or receipt, and ${flags.file} is neither`,
+        );
+      print(session, flags, { verified: false, ...contents.document }, () =>
+        renderFields([...contents.fields, ['verified', 'no: taactl cert verify does that']]),
+      );
+      return;
+    }
     if (flags.export !== undefined) {
       await exportFiles(flags, session, readStatement(flags.file), flags.export);
       return;
@@ -57,72 +87,78 @@ const show = command(
       print(session, flags, document, () => statementTable(statement, document));
       return;
     }
+    const { confirmedBy, corrections, findings } = later;
+    const leapTable = leapTableOf([statement]);
+    const words = describeFindings(findings, statement.audited.device, later.name, leapTable);
     const beside = {
       ...document,
-      later: { confirmedBy: later.confirmedBy, corrections: later.corrections.map(factJson) },
+      later: {
+        confirmedBy,
+        corrections: corrections.map(factJson),
+        inDoubt: findings.standing.length > 0 || (findings.state === 'current' ? false : null),
+        findings: findingsJson(findings, leapTable),
+      },
     };
-    print(session, flags, beside, () => `${statementTable(statement, document)}\n${laterTable(later)}`);
+    if (words.headline !== null) {
+      printFirstLine(session, flags, words.headline);
+      session.exitCode = exitCodes.notFullyChecked;
+    }
+    print(
+      session,
+      flags,
+      beside,
+      () => `${statementTable(statement, document)}\n${laterTable(later, words.lines)}`,
+    );
   },
 );
+
+interface Later extends LaterKnown {
+  readonly name: string;
+  readonly findings: Findings;
+  /** Why the cluster gave no doubts file. */
+  readonly lack: string | null;
+}
 
 async function askedLater(
   flags: GlobalFlags,
   session: Session,
-  { serial, audited, sequence, auditor, measuredAt }: TimeAuditStatement,
-): Promise<LaterKnown> {
+  statement: TimeAuditStatement,
+): Promise<Later> {
+  const { serial, audited, sequence, auditor, measuredAt } = statement;
+  const { device } = audited;
   const { LogReader } = await import('../../src/operator/log-reader.js');
-  const { laterKnown } = await import('../../src/auditor/later-known.js');
-  return withConnection(flags, session, async ({ connection }) => {
-    await connection.askNewest();
-    return laterKnown(new LogReader(connection), {
-      serial,
-      device: audited.device,
-      sequence,
-      node: auditor.node,
-      measuredAt: measuredAt.earliest,
-    });
+  const { laterKnown, laterFindings } = await import('../../src/auditor/later-known.js');
+  const { clusterSource } = await import('../../src/auditor/evidence-source.js');
+  const given = resolveFlags(flags, session).genesis;
+  return withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    const source = clusterSource(connection, await deviceNamed(connected, device));
+    const certified = { serial, device, sequence, node: auditor.node, measuredAt: measuredAt.earliest };
+    const known = await laterKnown(new LogReader(connection), certified);
+    const fetched = await source.doubts();
+    const { genesis } =
+      given === undefined ? verifyGenesis(await source.genesisFile(), nodeVerifier) : readGenesisFile(given);
+    const findings = laterFindings(statement, fetched.ok ? fetched.file : null, trustOfGenesis(genesis));
+    return { ...known, name: source.name, findings, lack: fetched.ok ? null : fetched.message };
   });
 }
 
 /** Shown below the statement, which stays as it was signed. */
-function laterTable({ confirmedBy, corrections }: LaterKnown): string {
+function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly Line[]): string {
   const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
-  const known =
-    corrections.length === 0
-      ? 'no correction yet'
-      : `${corrections.length} (the certificate stands as it is)`;
   const head = renderFields([
     ['confirmed by', confirmed],
-    ['known later', known],
+    ...(lack === null ? lineFields(doubts) : [['doubts', `unknown: ${lack}`] as const]),
+    [
+      'corrections',
+      corrections.length === 0 ? 'none yet' : `${corrections.length} (they change no certificate)`,
+    ],
   ]);
   return corrections.length === 0 ? head : `${head}\n${factTable(corrections)}`;
 }
 
-interface ReadCertificate {
-  readonly der: Uint8Array;
-  readonly statement: TimeAuditStatement;
-  readonly signer: Certificate;
-}
-
-function readStatement(file: string): ReadCertificate {
-  const given = readGiven(file);
-  try {
-    const der = certificateIn(given);
-    const data = readSignedData(der);
-    return { der, statement: decodeStatement(data.content), signer: data.signer };
-  } catch (cause) {
-    const isFormat =
-      cause instanceof CborError ||
-      cause instanceof CmsError ||
-      cause instanceof DerError ||
-      cause instanceof StatementError ||
-      cause instanceof CertificateError;
-    if (!isFormat) throw cause;
-    throw usageError(`${file} is neither a certificate nor a receipt of this version: ${cause.message}`, {
-      cause,
-    });
-  }
-}
+const readStatement = (file: string): ReadCertificate =>
+  asFormat(`${file} ${NO_EVIDENCE}`, () => statementIn(certificateIn(readGiven(file))));
 
 function statementTable(statement: TimeAuditStatement, document: Json): string {
   const { result, limits, verdict, measuredAt, source } = statement;

@@ -1,137 +1,82 @@
-/** What evidence says about a moment, in words for a judge: "vouched for", never "was right". */
+/** Prints an answer of src/verify/answer: for people with the answer as the first line, for programs as a document. */
 
 import { X509Certificate } from 'node:crypto';
-import { formatUtcOf } from '../../src/time/utc-label.js';
-import { taiNs, type TaiNs } from '../../src/time/types.js';
 import { hexOf } from '../../src/base/bytes.js';
-import type { VerifiedBundle } from '../../src/verify/certificate-bundle.js';
 import { sha256 } from '../../src/base/crypto.js';
-import {
-  type ClockAnswer,
-  type IssuingAnswer,
-  type JudgedMoment,
-  type SignerAnswer,
-} from '../../src/verify/moment.js';
-import { countsRestrictions, leaseEndOf, widestLimit } from '../../src/verify/moment-facts.js';
-import { STOPS_SETTLE_AFTER, type Restriction } from '../../src/verify/restriction.js';
+import { safeText } from '../../src/base/safe-text.js';
+import type { LeapTable } from '../../src/time/leap-table.js';
+import { formatUtc } from '../../src/time/utc-label.js';
+import type { Judged } from '../../src/verify/answer/answer.js';
+import type { Findings } from '../../src/verify/answer/findings.js';
+import type { Line } from '../../src/verify/answer/text.js';
+import type { AnswerWords } from '../../src/verify/answer/words.js';
+import type { Doubt, DoubtPeriod } from '../../src/verify/doubts/doubt.js';
+import { widestLimit } from '../../src/verify/moment-facts.js';
+import type { JudgedMoment } from '../../src/verify/moment.js';
+import type { TimeAuditStatement } from '../../src/verify/statement.js';
 import { jsonOf } from './answers.js';
-import { formatNs, utc } from './durations.js';
+import { formatNs } from './durations.js';
 import type { Json } from './output.js';
+import { print, type GlobalFlags, type Session } from './settings.js';
+import { renderFields } from './table.js';
 
-/** One audit says nothing of what came after it. */
-const UNLESS_SINCE = ', unless an audit failed or the TSA was stopped since; give the next audit too';
+export type Fields = readonly (readonly [name: string, value: string])[];
 
-type Fields = readonly (readonly [name: string, value: string])[];
+/** Pages keep a number and its unit together with a no-break space, which grep would not find. */
+const plain = (text: string): string => safeText(text).replaceAll('\u00a0', ' ');
 
-export function momentFields(judged: JudgedMoment): Fields {
-  const { moment, clock, issuing, signer, before, after, inForce } = judged;
-  const [from, to] = [utcBy(judged, moment.earliest), utcBy(judged, moment.latest)];
-  const at = from === to ? to : `between ${from} and ${to}`;
+export const firstLine = ({ title, scope }: AnswerWords): string =>
+  plain(scope === null ? title.en : `${title.en} ${scope.en}`);
+
+export const lineFields = (lines: readonly Line[]): Fields =>
+  lines.map(({ field, label, text, exact }) => [
+    field ?? label.en,
+    plain(exact === undefined ? text.en : `${text.en} ${exact}`),
+  ]);
+
+/** Select Graphic Rendition of ECMA-48: green, yellow and red. */
+const colours = { good: 32, doubt: 33, bad: 31 } as const;
+
+/** Writes the answer before the rest of the output, unless that is for a program. */
+export function printFirstLine(
+  { stdout, environment }: Session,
+  flags: GlobalFlags,
+  words: AnswerWords,
+): void {
+  if (flags.output === 'json' || flags.output === 'yaml') return;
+  const hasColour = stdout.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb';
+  const line = firstLine(words);
+  stdout.write(hasColour ? `\x1b[1;${colours[words.tone]}m${line}\x1b[0m\n\n` : `${line}\n\n`);
+}
+
+/** @param fields what follows the lines of the answer */
+export function printAnswer(
+  session: Session,
+  flags: GlobalFlags,
+  words: AnswerWords,
+  document: Readonly<Record<string, Json>>,
+  fields: Fields,
+): void {
+  printFirstLine(session, flags, words);
+  print(session, flags, { ...document, summary: firstLine(words) }, () =>
+    renderFields([...lineFields(words.lines), ...fields]),
+  );
+}
+
+export function auditFields({ before, after, inForce }: JudgedMoment): Fields {
   return [
-    ['moment', at],
-    ['answer', answerOf(judged)],
-    ['clock', clockText(clock, judged)],
-    ['issuing', issuingText(issuing, judged)],
-    ...(signer === null ? [] : [['signer', signerText(signer)] as const]),
-    ...(inForce === null || inForce === before ? [] : [['permission', auditText(inForce)] as const]),
-    ...(before === null ? [] : [['audit before', auditText(before)] as const]),
-    ...(after === null ? [] : [['audit after', auditText(after)] as const]),
+    ...(inForce === null || inForce === before
+      ? []
+      : [['permission', auditText(inForce.statement)] as const]),
+    ...(before === null ? [] : [['audit before', auditText(before.statement)] as const]),
+    ...(after === null ? [] : [['audit after', auditText(after.statement)] as const]),
   ];
 }
 
-/** With the leap seconds of the audits, which may know of newer ones than this program. */
-function utcBy({ before, after }: JudgedMoment, tai: TaiNs): string {
-  const { taiMinusUtc } = (before ?? after)?.statement.measuredAt ?? {};
-  return taiMinusUtc === undefined ? utc(tai) : formatUtcOf({ best: tai, taiMinusUtc });
-}
-
-function answerOf({ covered, issuing }: JudgedMoment): string {
-  if (!covered) return 'NOT COVERED: not everything below is answered with yes';
-  const settled = issuing.permitted && issuing.settled;
-  return `the clock was vouched for, and the TSA was permitted to issue${settled ? '' : ' (provisional)'}`;
-}
-
-function clockText(answer: ClockAnswer, { before, after, failure }: JudgedMoment): string {
-  const [first, next] = [nameOf(before), nameOf(after)];
-  if (answer.vouched) {
-    if (answer.by === 'lease')
-      return `vouched for within ${formatNs(widestLimit(before, null))} by ${first}, in its lease${after === null ? UNLESS_SINCE : ''}`;
-    const remark = answer.sameSession
-      ? ''
-      : '; the program of the TSA began anew in between, perhaps with another clock';
-    return `vouched for within ${formatNs(widestLimit(before, after))}: ${first} was passed before and ${next} after it, and none failed in between${remark}`;
-  }
-  switch (answer.because) {
-    case 'NO_AUDIT_BEFORE':
-      return 'not covered: all audits given are later; give the audit before it too';
-    case 'NO_AUDIT_AFTER':
-      return `not covered: ${first} vouches until ${endOf(before)}; give the next audit too`;
-    case 'AUDIT_FAILED':
-      return `NOT vouched for: audit ${failure?.sequence ?? ''} failed${failure?.time == null ? '' : ` at ${utc(taiNs(failure.time))}`}`;
-    case 'RESTRICTED_BETWEEN':
-      return `not covered: between ${first} and ${next} the TSA was stopped or released, or a key of it was refused`;
-    case 'UNITS_CHANGED':
-      return `not covered: between ${first} and ${next} other time-stamping units were registered`;
-    case 'AUDITS_TOO_OLD':
-      return `not covered: ${first} and ${next} are from before state machine version 6, and vouch for their leases only`;
-  }
-}
-
-function issuingText(answer: IssuingAnswer, judged: JudgedMoment): string {
-  const { before, after, inForce, failure } = judged;
-  const holder = nameOf(inForce);
-  if (answer.permitted)
-    return `permitted by ${holder}, until ${endOf(inForce)}${answer.settled ? '' : provisionText(judged)}`;
-  switch (answer.because) {
-    case 'NO_AUDIT_BEFORE':
-      return 'not covered: no audit before it is given';
-    case 'NOT_YET_CERTIFIED':
-      return `not covered: ${nameOf(before)} was certified only later, and permits nothing before that; give the audit before it too`;
-    case 'LEASE_ENDED':
-      return `NOT permitted: the lease of ${holder} had ended at ${endOf(inForce)}`;
-    case 'AUDIT_FAILED':
-      return `NOT permitted: audit ${failure?.sequence ?? ''} had failed, or failed before ${nameOf(after)}`;
-    case 'RESTRICTED':
-      return `NOT permitted: ${answer.restriction === null ? 'the TSA was stopped' : restrictionText(answer.restriction)}`;
-    case 'RESTRICTED_BETWEEN':
-      return `not covered: the TSA was stopped or released, or a key of it was refused, before ${nameOf(after)}; ask the log when (taactl cert get DEVICE --at TIME)`;
-  }
-}
-
-/** What could still contradict the permission. */
-function provisionText({ moment, after, inForce }: JudgedMoment): string {
-  if (after === null) return UNLESS_SINCE;
-  if (inForce === null || !countsRestrictions(inForce))
-    return '; provisional: audits from before state machine version 6 do not show whether a stop was recorded late. Ask for the audit log';
-  const until = utc(taiNs(moment.latest + STOPS_SETTLE_AFTER));
-  return `; provisional until an audit after ${until} shows that no stop was recorded late`;
-}
-
-const restrictionWords = {
-  stopped: 'a stop order stood',
-  released: 'a stop had been lifted, and no audit was passed since',
-  keySuspended: 'its key was suspended',
-  keyCompromised: 'its key was reported as compromised',
-} as const satisfies Record<Restriction['kind'], string>;
-
-const restrictionText = ({ kind, from, reason, leaf }: Restriction): string =>
-  `${restrictionWords[kind]} since ${utc(taiNs(from))} (leaf ${leaf}${reason === '' ? '' : `: ${reason}`})`;
-
-function signerText(answer: SignerAnswer): string {
-  if (answer.registered)
-    return `${subjectOf(answer.unit.der)}, a registered time-stamping unit of this device (SHA-256 ${hexOf(sha256(answer.unit.der))}). The token does not tell whose clock it used, if the unit serves several devices`;
-  switch (answer.because) {
-    case 'NO_AUDIT_BEFORE':
-      return 'not judged: no audit before the token is given, which would name the time-stamping units';
-    case 'NO_UNITS':
-      return 'not covered: no time-stamping unit was registered for this device; nothing ties the token to it';
-    case 'UNITS_NOT_GIVEN':
-      return 'not covered: receipts do not hold the certificates of the time-stamping units; fetch a bracket (taactl cert get DEVICE --token FILE)';
-    case 'ANOTHER_SIGNER':
-      return 'ANOTHER ONE: no registered time-stamping unit of this device signed the token';
-    case 'UNIT_NOT_VALID':
-      return 'NOT VALID: the certificate of the time-stamping unit was not valid then';
-  }
+export function auditText(statement: TimeAuditStatement): string {
+  const { sequence, audited, measuredAt, auditor, result, limits } = statement;
+  const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
+  return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
 }
 
 /** In one line, as OpenSSL reads it. Certificates of other authorities may hold what it cannot. */
@@ -143,16 +88,41 @@ export function subjectOf(der: Uint8Array): string {
   }
 }
 
-const nameOf = (audit: VerifiedBundle | null): string =>
-  audit === null ? 'the next audit' : `audit ${audit.statement.sequence}`;
+export const answerJson = ({ answer, covered, missing, knownAt, device, doubts, leapTable }: Judged) => ({
+  answer,
+  covered,
+  missing,
+  knownAt: formatUtc(knownAt, leapTable),
+  device,
+  findings: findingsJson(doubts, leapTable),
+});
 
-const endOf = (audit: VerifiedBundle | null): string =>
-  audit === null ? '-' : formatUtcOf(leaseEndOf(audit));
+export const findingsJson = ({ state, asOf, standing, lifted }: Findings, leapTable: LeapTable): Json => ({
+  state,
+  asOf: asOf === null ? null : formatUtc(asOf, leapTable),
+  doubts: standing.map((doubt) => doubtJson(doubt, leapTable)),
+  lifted: lifted.map((doubt) => doubtJson(doubt, leapTable)),
+});
 
-function auditText({ statement }: VerifiedBundle): string {
-  const { sequence, audited, measuredAt, auditor, result, limits } = statement;
-  const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
-  return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
+export function doubtJson(doubt: Doubt, leapTable: LeapTable): Json {
+  const { id, cause, node, key, reported, amendment } = doubt;
+  const period = ({ since, until }: DoubtPeriod) => ({
+    since: since === null ? null : formatUtc(since, leapTable),
+    until: formatUtc(until, leapTable),
+  });
+  return {
+    id,
+    cause,
+    node,
+    key: key === null ? null : hexOf(key),
+    ...period(doubt),
+    reported: formatUtc(reported, leapTable),
+    amendment: amendment && {
+      ...amendment,
+      time: formatUtc(amendment.time, leapTable),
+      original: period(amendment.original),
+    },
+  };
 }
 
 /** For programs: the answers with their reasons, and the audits by number. */
@@ -160,8 +130,8 @@ export const momentJson = (judged: JudgedMoment): Json => {
   const { covered, moment, clock, issuing, signer, before, after, inForce, failure } = judged;
   return {
     covered,
-    earliest: utcBy(judged, moment.earliest),
-    latest: utcBy(judged, moment.latest),
+    earliest: formatUtc(moment.earliest, judged.leapTable),
+    latest: formatUtc(moment.latest, judged.leapTable),
     clock: jsonOf(clock),
     issuing: jsonOf(issuing),
     signer:

@@ -13,11 +13,12 @@ import {
   type CertificateRecord,
   type MeasurementRecord,
 } from '../verify/audit-records.js';
+import { taiOf, type UtcMoment } from '../verify/answer/leap-seconds.js';
 import { encodeBracket, MAX_BRACKET_RECORDS } from '../verify/bracket.js';
 import { readSignedData } from '../verify/cms.js';
 import { decodeMembershipSteps } from '../verify/membership-chain.js';
 import { STOPS_SETTLE_AFTER, readRestriction } from '../verify/restriction.js';
-import { decodeStatement } from '../verify/statement.js';
+import { decodeStatement, type TimeAuditStatement } from '../verify/statement.js';
 import type { SaltedUnits } from '../verify/units.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { LogReader } from '../operator/log-reader.js';
@@ -53,15 +54,12 @@ const CERTIFIED_WITHIN = 3_600n * NS_PER_S;
 export async function bracketFromLog(
   reader: BracketSource,
   device: string,
-  moment: TaiInterval,
+  when: TaiInterval | UtcMoment,
   lastSequence = Infinity,
 ): Promise<Uint8Array> {
   const size = await reader.size();
-  const around = new Around(device, moment);
-  const start = await firstAt(reader, moment.earliest, size);
-  await around.readBack(reader, start);
-  await around.readOn(reader, start, size, lastSequence);
-  const { audits, before, inForce } = around;
+  const around = await locate(reader, device, when, size, lastSequence);
+  const { audits, before, inForce, moment } = around;
   const late = inForce === null ? [] : await laterRecords(reader, inForce, moment, size);
   const records = bounded(around.failures(), [...around.restrictions(), ...late], moment);
   const indexes = records.map(({ index }) => index);
@@ -83,6 +81,30 @@ export async function bracketFromLog(
   });
 }
 
+/** The first search may show only that a leap second was announced, and the second one that it took place. */
+const MOST_SEARCHES = 3;
+
+/** Where a time in UTC lies in TAI is known only from the audits around it, so the search is repeated if they move it. */
+async function locate(
+  reader: LogSource,
+  device: string,
+  when: TaiInterval | UtcMoment,
+  size: number,
+  lastSequence: number,
+): Promise<Around> {
+  let moment = 'read' in when ? when.read : when;
+  for (let search = 1; ; search++) {
+    const around = new Around(device, moment);
+    const start = await firstAt(reader, moment.earliest, size);
+    await around.readBack(reader, start);
+    await around.readOn(reader, start, size, lastSequence);
+    const stated = 'read' in when ? taiOf(when, around.audits.map(statementOf)) : when;
+    const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
+    if (isSame || search === MOST_SEARCHES) return around;
+    moment = stated;
+  }
+}
+
 /** One after the other: a node limits how much it is asked at once. */
 async function inTurn<T, U>(items: readonly T[], work: (item: T) => Promise<U>): Promise<readonly U[]> {
   const made: U[] = [];
@@ -93,7 +115,7 @@ async function inTurn<T, U>(items: readonly T[], work: (item: T) => Promise<U>):
 /** What the log says of one device around a moment. */
 class Around {
   readonly #device: string;
-  readonly #moment: TaiInterval;
+  readonly moment: TaiInterval;
   /** By the leaf of their measurement. */
   readonly #certificates = new Map<number, Placed<CertificateRecord>>();
   readonly #passes = new Map<number, Placed<MeasurementRecord>>();
@@ -106,21 +128,21 @@ class Around {
 
   constructor(device: string, moment: TaiInterval) {
     this.#device = device;
-    this.#moment = moment;
+    this.moment = moment;
   }
 
   /** The last audit that was passed before the moment. */
   get before(): CertifiedAudit | null {
-    return this.#last((audit) => earliestOf(audit) <= this.#moment.earliest);
+    return this.#last((audit) => earliestOf(audit) <= this.moment.earliest);
   }
 
   /** The last one that was certified before it, which gave the permission. */
   get inForce(): CertifiedAudit | null {
-    return this.#last(({ issued }) => (issued.time ?? 0n) <= this.#moment.earliest);
+    return this.#last(({ issued }) => (issued.time ?? 0n) <= this.moment.earliest);
   }
 
   get #after(): CertifiedAudit | null {
-    return this.#certified.find((audit) => earliestOf(audit) >= this.#moment.latest) ?? null;
+    return this.#certified.find((audit) => earliestOf(audit) >= this.moment.latest) ?? null;
   }
 
   /** Those that answer for the moment, each once, in their order. */
@@ -131,7 +153,7 @@ class Around {
 
   /** Until the first audit that was passed after the moment has its certificate, or there can be none any more. */
   async readOn(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
-    const end = this.#moment.latest + CERTIFIED_WITHIN;
+    const end = this.moment.latest + CERTIFIED_WITHIN;
     for await (const { index, leaf } of reader.leaves(start, size)) {
       if (this.#read(index, leaf) && this.#after !== null) return;
       if (this.#newest >= lastSequence && (integerOf(recordOf(leaf)?.get('time')) ?? 0n) > end) return;
@@ -188,8 +210,10 @@ class Around {
   }
 }
 
-const earliestOf = ({ issued }: CertifiedAudit): bigint =>
-  decodeStatement(readSignedData(issued.der).content).measuredAt.earliest;
+const statementOf = ({ issued }: CertifiedAudit): TimeAuditStatement =>
+  decodeStatement(readSignedData(issued.der).content);
+
+const earliestOf = (audit: CertifiedAudit): bigint => statementOf(audit).measuredAt.earliest;
 
 /** The first measurement after which no stop of that time can come to light, and the restrictions that it counts. */
 async function laterRecords(

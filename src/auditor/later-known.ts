@@ -1,11 +1,16 @@
 /**
  * What the log says about a certificate after the measurement: how that was confirmed, and what became known
- * later about its timescale (common view, Circular T). Shown beside the statement; it changes neither a record nor a
+ * later about its timescale (common view, Circular T) and about doubts. Shown beside the statement; it changes neither a record nor a
  * certificate.
  */
 
 import { clockFactsOf, type CorrectionFact } from './clock-history.js';
 import type { LogReader } from '../operator/log-reader.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { findingsOfCertificate, newestDoubts, type Findings } from '../verify/answer/findings.js';
+import type { BundleTrust } from '../verify/certificate-bundle.js';
+import type { TimeAuditStatement } from '../verify/statement.js';
+import { ProofError } from './leaf-proof.js';
 import { viewRecord } from './record-view.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
@@ -54,6 +59,26 @@ export async function laterKnown(reader: LogReader, certified: Certified): Promi
     }
   }
   return { confirmedBy, corrections };
+}
+
+/**
+ * Whether the cluster now knows a doubt about the certificate.
+ * @param doubtsFile as the cluster gave it; null if it has none
+ * @throws ProofError if the file does not verify
+ */
+export function laterFindings(
+  statement: TimeAuditStatement,
+  doubtsFile: Uint8Array | null,
+  trust: BundleTrust,
+): Findings {
+  const file = newestDoubts(
+    doubtsFile === null ? [] : [doubtsFile],
+    statement.audited.device,
+    trust,
+    nodeVerifier,
+  );
+  if (file?.ok === false) throw new ProofError(file.message);
+  return findingsOfCertificate(file, statement, 0);
 }
 
 function confirmationOf(leaf: Uint8Array, { device, sequence }: Certified): string | null {

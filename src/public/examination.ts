@@ -15,12 +15,13 @@ import {
   verifyCertificateBundle,
   type VerifiedBundle,
 } from '../verify/certificate-bundle.js';
-import { isBracket, isSignedData } from '../verify/file-kinds.js';
+import { judgeCertificate, type JudgedCertificate } from '../verify/answer/certificate.js';
+import { typedMoment } from '../verify/answer/leap-seconds.js';
+import type { Refusal } from '../verify/answer/refusal-words.js';
+import { isBracket, isSignedData, looksLikeToken } from '../verify/file-kinds.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
-import { judgeMoment, type Asked, type JudgedMoment, type MomentRefusal } from '../verify/moment.js';
+import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment.js';
 import { decodeReceipt } from '../verify/receipt.js';
-import { oid, Tag } from '../base/der.js';
-import { oids } from '../base/oids.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
 /** As `taactl` limits a genesis and evidence. */
@@ -30,6 +31,7 @@ export type FileKind =
   | 'genesis'
   | 'receipt'
   | 'bracket'
+  | 'doubts'
   | 'certificate'
   | 'token'
   | 'status'
@@ -61,9 +63,6 @@ export type Lack =
   | 'readableMoment'
   | 'readableHash';
 
-export type RefusalCode =
-  MomentRefusal['codes'][number] | GenesisError['code'] | 'OTHER_GENESIS' | 'STATUS_NOT_SIGNED';
-
 export interface Trusted extends VerifiedGenesis {
   /** Its hash is the one that the visitor typed. */
   readonly isCompared: boolean;
@@ -71,9 +70,9 @@ export interface Trusted extends VerifiedGenesis {
 
 export type Finding =
   | { readonly is: 'lacking'; readonly lack: Lack }
-  | { readonly is: 'refused'; readonly codes: readonly RefusalCode[]; readonly message: string }
+  | ({ readonly is: 'refused' } & Refusal)
   | { readonly is: 'status'; readonly trusted: Trusted; readonly status: VerifiedStatus }
-  | { readonly is: 'certificate'; readonly trusted: Trusted; readonly audit: VerifiedBundle }
+  | { readonly is: 'certificate'; readonly trusted: Trusted; readonly judged: JudgedCertificate }
   | {
       readonly is: 'moment';
       readonly trusted: Trusted;
@@ -81,16 +80,14 @@ export type Finding =
       readonly audit: VerifiedBundle | null;
     };
 
-/** A token names its content among its first bytes, behind the status of a response and the list of its hashes. */
-const TOKEN_HEAD = 256;
-
 export function recognise(file: Uint8Array): GivenFile {
   if (isGenesis(file)) return { kind: 'genesis', bytes: file };
   if (isStatusFile(file)) return { kind: 'status', bytes: file };
   const bytes = withoutArmour(file);
   if (isBracket(bytes)) return { kind: 'bracket', bytes };
   if (orNull(() => decodeReceipt(bytes)) !== null) return { kind: 'receipt', bytes };
-  if (isToken(bytes)) return { kind: 'token', bytes };
+  if (isDoubtsFile(bytes)) return { kind: 'doubts', bytes };
+  if (looksLikeToken(file)) return { kind: 'token', bytes: file };
   return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
 }
 
@@ -104,26 +101,9 @@ function isGenesis(bytes: Uint8Array): boolean {
   }
 }
 
-/** By its content type, so that a token that is altered, or signed with SHA-1, is refused as one and not overlooked. */
-function isToken(bytes: Uint8Array): boolean {
-  const type = oid(oids.timeStampToken);
-  const starts = Array.from({ length: TOKEN_HEAD }, (_, at) => bytes.subarray(at, at + type.length));
-  return bytes[0] === Tag.sequence && starts.some((start) => equalBytes(start, type));
-}
-
 const lacking = (lack: Lack): Finding => ({ is: 'lacking', lack });
 
-const refused = ({
-  codes,
-  message,
-}: {
-  readonly codes: readonly RefusalCode[];
-  readonly message: string;
-}): Finding => ({
-  is: 'refused',
-  codes,
-  message,
-});
+const refused = (refusal: Refusal): Finding => ({ ...refusal, is: 'refused' });
 
 const filesOf = ({ files }: Question, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
   files.filter(({ kind }) => kinds.includes(kind)).map(({ bytes }) => bytes);
@@ -135,7 +115,7 @@ export function examine(question: Question): Finding {
   // A file that is not understood may be the very one that was meant: a yes for the others would be taken for its own.
   if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
-  const isCrowded = count('status') > 0 && audits + count('token') > 0;
+  const isCrowded = count('status') > 0 && audits + count('token', 'doubts') > 0;
   if (isCrowded || (['genesis', 'certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
   const [genesisFile] = filesOf(question, 'genesis');
@@ -170,8 +150,7 @@ function askedIn(question: Question): Asked | Finding | null {
   if (question.at.trim() === '') return token === undefined ? null : { token };
   if (token !== undefined) return lacking('oneQuestion');
   try {
-    const at = readInstant(question.at, builtinLeapTable);
-    return { atUtc: { earliest: at, latest: at } };
+    return typedMoment(question.at, (text) => readInstant(text, builtinLeapTable));
   } catch (error) {
     if (error instanceof WrittenValueError) return lacking('readableMoment');
     throw error;
@@ -184,24 +163,22 @@ function examineAudits(question: Question, trusted: Trusted): Finding {
   const [certificate = null] = filesOf(question, 'certificate');
   const receipts = filesOf(question, 'receipt');
   const evidence = filesOf(question, 'receipt', 'bracket');
-  const isOne =
-    evidence.length <= 1 && evidence.length === receipts.length && (asked === null || 'atUtc' in asked);
-  const at = isOne && asked !== null && 'atUtc' in asked ? asked.atUtc.earliest : undefined;
+  const doubts = filesOf(question, 'doubts');
+  const trust = trustOfGenesis(trusted.genesis);
+  const isOne = evidence.length <= 1 && evidence.length === receipts.length;
   const isOwn = (receipt: Uint8Array): boolean =>
     certificate !== null && equalBytes(decodeReceipt(receipt).certificate, certificate);
   // A certificate that is given is always verified itself, also beside other evidence.
   const audit =
     isOne || certificate !== null
-      ? verifyCertificateBundle(
-          certificate,
-          receipts.find(isOwn) ?? receipts[0] ?? null,
-          trustOfGenesis(trusted.genesis, at),
-          nodeVerifier,
-        )
+      ? verifyCertificateBundle(certificate, receipts.find(isOwn) ?? receipts[0] ?? null, trust, nodeVerifier)
       : null;
   if (audit?.ok === false) return refused(audit);
-  if (asked === null)
-    return isOne && audit !== null ? { is: 'certificate', trusted, audit } : lacking('moment');
-  const judged = judgeMoment(evidence, asked, trustOfGenesis(trusted.genesis), nodeVerifier);
+  if (asked === null) {
+    if (!isOne || audit === null) return lacking('moment');
+    const judged = judgeCertificate(audit, doubts, trust, nodeVerifier);
+    return judged.ok ? { is: 'certificate', trusted, judged } : refused(judged);
+  }
+  const judged = judgeMoment([...evidence, ...doubts], asked, trust, nodeVerifier);
   return judged.ok ? { is: 'moment', trusted, judged, audit } : refused(judged);
 }

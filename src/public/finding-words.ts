@@ -14,49 +14,63 @@ import {
   ofLaboratory,
   said,
   same,
-  type Answer,
+  type Presentation,
   type Line,
   type Said,
   type Section,
-} from './answer.js';
-import type { Finding, RefusalCode, Trusted } from './examination.js';
-import { momentLines } from './moment-words.js';
-import { lackWords, refusalWords } from './refusal-words.js';
+} from '../verify/answer/text.js';
+import type { JudgedCertificate } from '../verify/answer/certificate.js';
+import { leapTableOf } from '../verify/answer/leap-seconds.js';
+import type { Refusal } from '../verify/answer/refusal-words.js';
+import {
+  describeCertificate,
+  describeMoment,
+  describeRefusal,
+  type AnswerWords,
+} from '../verify/answer/words.js';
+import type { Finding, Trusted } from './examination.js';
+import { lackWords } from './lack-words.js';
 import { statusAnswer } from './status-words.js';
 
-export function answerOf(finding: Finding, now: TaiNs): Answer {
+export function answerOf(finding: Finding, now: TaiNs): Presentation {
   switch (finding.is) {
     case 'lacking': {
       const [title, lead] = lackWords[finding.lack];
       return { tone: 'plain', title, lead, sections: [] };
     }
     case 'refused':
-      return refusalOf(finding.codes, finding.message);
+      return refusalOf(finding);
     case 'status':
       return underGenesis(statusAnswer(finding.status, now), finding.trusted, false);
     case 'certificate':
-      return underGenesis(certificateAnswer(finding.audit), finding.trusted);
+      return underGenesis(certificateAnswer(finding.judged), finding.trusted);
     case 'moment':
       return underGenesis(momentAnswer(finding.judged, finding.audit), finding.trusted);
   }
 }
 
-export function refusalOf(codes: readonly RefusalCode[], message: string): Answer {
+export function refusalOf(refusal: Refusal): Presentation {
+  const { codes, message } = refusal;
+  const { tone, title } = describeRefusal(refusal);
   const detail = {
     label: said('In detail', '詳細（英語）'),
     text: same(isolated(message)),
     exact: codes.join(' '),
   };
   return {
-    tone: 'bad',
-    title: said('Not verified', '検証できませんでした'),
-    lead: joined(...new Set(codes.map((code) => refusalWords[code]))),
+    tone,
+    title,
+    lead: same(''),
     sections: [{ heading: said('For an expert', '専門家向けの情報'), lines: [detail] }],
   };
 }
 
 /** Anybody can make a genesis, and evidence under it: no answer goes without saying so, and one about evidence says it first. */
-function underGenesis(answer: Answer, { genesis, hash, isCompared }: Trusted, isEvidence = true): Answer {
+function underGenesis(
+  answer: Presentation,
+  { genesis, hash, isCompared }: Trusted,
+  isEvidence = true,
+): Presentation {
   const ofHash: Line = {
     label: said('Genesis', 'ジェネシス'),
     tone: isCompared ? 'good' : 'doubt',
@@ -90,64 +104,41 @@ const verdictWords = {
   inconclusive: said('the audit decided nothing', '監査は判定不能です'),
 } as const;
 
-function certificateAnswer(audit: VerifiedBundle): Answer {
-  const { verdict } = audit.statement;
-  return {
-    tone: verdict === 'pass' ? 'good' : 'doubt',
-    title: said(
-      `The certificate is genuine, and ${verdictWords[verdict].en}`,
-      `時刻差証明書は真正で、${verdictWords[verdict].ja}`,
-    ),
-    lead: said(
-      'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
-      '証明されるのは 1 回の測定です。別の時点について調べるには、時点を入力するか、タイムスタンプトークンを追加してください。',
-    ),
-    sections: [auditSection(audit)],
-  };
+const presented = (
+  { tone, title, scope, lines }: AnswerWords,
+  audits: readonly VerifiedBundle[],
+): Presentation => ({
+  tone,
+  title,
+  lead: scope ?? same(''),
+  sections: [{ heading: said('The answer', '回答'), lines }, ...audits.map(auditSection)],
+});
+
+function certificateAnswer(judged: JudgedCertificate): Presentation {
+  const shown = presented(describeCertificate(judged), [judged.audit]);
+  const hint = said(
+    'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
+    '証明されるのは 1 回の測定です。別の時点について調べるには、時点を入力するか、タイムスタンプトークンを追加してください。',
+  );
+  return { ...shown, lead: joined(shown.lead, hint) };
 }
 
-function momentAnswer(judged: JudgedMoment, given: VerifiedBundle | null): Answer {
-  const { covered, issuing, inForce, before, after } = judged;
-  const lines = momentLines(judged);
+function momentAnswer(judged: JudgedMoment, given: VerifiedBundle | null): Presentation {
+  const { inForce, before, after } = judged;
   const audits = new Map(
     [given, inForce, before, after].filter((one) => one !== null).map((one) => [one.statement.sequence, one]),
   );
-  const sections = [
-    { heading: said('The answer', '回答'), lines },
-    ...[...audits].sort(([a], [b]) => a - b).map(([, audit]) => auditSection(audit)),
-  ];
-  if (!covered)
-    return {
-      tone: lines.some(({ tone }) => tone === 'bad') ? 'bad' : 'doubt',
-      title: said('This moment is not covered', 'この時点は保証の対象外です'),
-      lead: said(
-        'The evidence is genuine, but not every question below is answered with yes.',
-        '証拠は真正ですが、以下の問いに「はい」と答えられないものがあります。',
-      ),
-      sections,
-    };
-  const mark = issuing.permitted && issuing.settled ? same('') : said(' (provisional)', '（暫定）');
-  return {
-    tone: 'good',
-    title: said(
-      `The clock was vouched for, and the TSA was permitted to issue${mark.en}`,
-      `時計は保証され、TSA は発行を許可されていました${mark.ja}`,
-    ),
-    lead: said(
-      'The evidence is genuine, and covers the moment.',
-      '証拠は真正で、その時点を対象としています。',
-    ),
-    sections,
-  };
+  return presented(
+    describeMoment(judged),
+    [...audits].sort(([a], [b]) => a - b).map(([, audit]) => audit),
+  );
 }
 
 function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBundle): Section {
   const { sequence, audited, auditor, measuredAt, result, limits, source, validity, verdict } = statement;
-  const at = instant(taiNs((measuredAt.earliest + measuredAt.latest) / 2n), measuredAt.taiMinusUtc);
-  const [from, to] = [
-    instant(validity.from.tai, measuredAt.taiMinusUtc),
-    instant(validity.to.tai, measuredAt.taiMinusUtc),
-  ];
+  const leapTable = leapTableOf([statement]);
+  const at = instant(taiNs((measuredAt.earliest + measuredAt.latest) / 2n), leapTable);
+  const [from, to] = [instant(validity.from.tai, leapTable), instant(validity.to.tai, leapTable)];
   const [low, high, limit] = [length(result.low, true), length(result.high, true), length(limits.offset)];
   const [scale, site, signers] = [isolated(source.name), isolated(auditor.site), lines.plain.join(', ')];
   const named = audited.distinguishedName === null ? '' : ` (${isolated(audited.distinguishedName)})`;

@@ -1,6 +1,6 @@
 /** The words around the answers. */
 
-import { said } from './answer.js';
+import { said } from '../verify/answer/text.js';
 
 export const verifyWords = {
   title: said('Verify a time-audit certificate', '時刻差証明書の検証'),
@@ -9,8 +9,8 @@ export const verifyWords = {
     'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
   ),
   drop: said(
-    'Drop a receipt or bracket here, with the genesis and perhaps a time-stamp token.',
-    '受領証またはブラケットと、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
+    'Drop a receipt or bracket here, with its doubts file, the genesis and perhaps a time-stamp token.',
+    '受領証またはブラケットと、疑義ファイル、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
   ),
   choose: said('Choose files', 'ファイルを選択'),
   remove: said('Remove', '外す'),

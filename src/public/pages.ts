@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { toBase64 } from '../base/base64.js';
 import { bytesOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
-import { joined } from './answer.js';
+import { joined } from '../verify/answer/text.js';
 import { statusWords, verifyWords } from './page-words.js';
 import { statusSentences } from './status-words.js';
 import type { PublicStatus } from './status.js';

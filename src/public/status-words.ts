@@ -8,11 +8,11 @@ import {
   joined,
   said,
   same,
-  type Answer,
+  type Presentation,
   type Line,
   type Said,
   type Tone,
-} from './answer.js';
+} from '../verify/answer/text.js';
 import type { PublicStatus, ServiceState, SiteState, VerifiedStatus } from './status.js';
 
 /** By so much the clock of a visitor may be slow without being remarked on. */
@@ -56,7 +56,7 @@ export function statusSentences({ service, made, stale }: PublicStatus): readonl
   ];
 }
 
-export function statusAnswer(status: VerifiedStatus, now: TaiNs): Answer {
+export function statusAnswer(status: VerifiedStatus, now: TaiNs): Presentation {
   const isStale = now >= taiOf(status.stale);
   const isAhead = now < taiOf(status.made) - SLOW_CLOCK;
   const isFresh = !isStale && !isAhead;

@@ -7,7 +7,7 @@ import { element, inLanguage, language, show } from './drawing.js';
 import { examine, MAX_FILE_BYTES, recognise } from './examination.js';
 import { answerOf } from './finding-words.js';
 import { brokenWords, verifyWords } from './page-words.js';
-import { kindWords } from './refusal-words.js';
+import { kindWords } from './lack-words.js';
 
 const form = document.querySelector('form');
 const { chosen, at, published } = form.elements;

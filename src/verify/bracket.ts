@@ -8,12 +8,15 @@
 
 import { encode, type CborLimits } from '../base/cbor.js';
 import { asBytes, decodeMap, readMap } from '../base/cbor-reader.js';
+import { MAX_DOUBTS_FILE_BYTES } from './doubts/file.js';
 import { readSteps, stepBody, type MembershipStep } from './membership-chain.js';
 import { MAX_NOTE_BYTES } from './note.js';
 import { provenInput, readProven, type ProvenLeaf } from './receipt.js';
 import type { SaltedUnits } from './units.js';
 
 export const BRACKET_VERSION = 1;
+/** A bracket that carries a doubt. Verifiers that know nothing of doubts refuse this version; they would say yes to its audits. */
+export const DOUBTED_BRACKET_VERSION = 2;
 
 export interface Bracket {
   /** Signed note. All receipts have the same one. */
@@ -25,9 +28,11 @@ export interface Bracket {
   /** Further records of the device: a failed audit, a stop, a later measurement. In their order. */
   readonly records: readonly ProvenLeaf[];
   readonly units: SaltedUnits | null;
+  /** The doubts file of the device. It is present only if a doubt applied to the moment when the bracket was made. */
+  readonly doubts?: Uint8Array | undefined;
 }
 
-const LIMITS: CborLimits = { maxBytes: 1 << 22, maxDepth: 6 };
+const LIMITS: CborLimits = { maxBytes: (1 << 22) + MAX_DOUBTS_FILE_BYTES, maxDepth: 6 };
 /** As a receipt is limited itself. */
 const MAX_RECEIPT_BYTES = 1 << 20;
 /** The last audit certified before the moment, the last one measured before it, and the next one. */
@@ -36,24 +41,33 @@ const MAX_BRACKET_RECEIPTS = 3;
 export const MAX_BRACKET_RECORDS = 64;
 const MAX_UNITS_BYTES = 1 << 19;
 
-export const encodeBracket = ({ checkpoint, members, receipts, records, units }: Bracket): Uint8Array =>
+export const encodeBracket = ({
+  checkpoint,
+  members,
+  receipts,
+  records,
+  units,
+  doubts,
+}: Bracket): Uint8Array =>
   encode({
-    v: BRACKET_VERSION,
+    v: doubts === undefined ? BRACKET_VERSION : DOUBTED_BRACKET_VERSION,
     type: 'bracket',
     checkpoint,
     members: members?.map(stepBody),
     receipts,
     records: records.map(provenInput),
     units: units === null ? undefined : { salt: units.salt, body: units.body },
+    doubts,
   });
 
-/** Decodes a bracket of at most 4 MiB without verifying it. @throws CborError */
+/** Decodes a bracket of at most 8 MiB without verifying it. @throws CborError */
 export const decodeBracket = (bytes: Uint8Array): Bracket =>
   decodeMap(
     bytes,
     'bracket',
     (reader) => {
-      reader.version(BRACKET_VERSION);
+      const isDoubted = reader.has('doubts');
+      reader.version(isDoubted ? DOUBTED_BRACKET_VERSION : BRACKET_VERSION);
       reader.oneOf('type', ['bracket']);
       return {
         checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
@@ -70,6 +84,7 @@ export const decodeBracket = (bytes: Uint8Array): Bracket =>
               body: units.bytes('body', { max: MAX_UNITS_BYTES }),
             }))
           : null,
+        ...(isDoubted ? { doubts: reader.bytes('doubts', { min: 1, max: MAX_DOUBTS_FILE_BYTES }) } : {}),
       };
     },
     LIMITS,

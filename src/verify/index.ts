@@ -4,6 +4,8 @@
  *
  *     const { genesis } = verifyGenesis(genesisFile, nodeVerifier, publishedHash);
  *     const result = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
+ *
+ * That shows that it is genuine. `judgeCertificate` and `judgeMoment` also take a doubts file, and say whether it can be relied on.
  */
 
 // Time-audit statements: what a certificate says, and that its node signed it.
@@ -58,10 +60,24 @@ export {
   type MomentRefusal,
   type SignerAnswer,
 } from './moment.js';
-export { BRACKET_VERSION, decodeBracket, encodeBracket, type Bracket } from './bracket.js';
+export {
+  BRACKET_VERSION,
+  DOUBTED_BRACKET_VERSION,
+  decodeBracket,
+  encodeBracket,
+  type Bracket,
+} from './bracket.js';
 export { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
 export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from './time-stamp-token.js';
 export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from './units.js';
+
+// The answer about a moment or a certificate, with what was found out later, and its words in English and Japanese.
+export { answerOfRefusal, type Answer, type Judged, type Missing } from './answer/answer.js';
+export { judgeCertificate, type JudgedCertificate } from './answer/certificate.js';
+export type { Findings } from './answer/findings.js';
+export { describeCertificate, describeMoment, describeRefusal, type AnswerWords } from './answer/words.js';
+export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from './doubts/doubt.js';
+export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
 
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {

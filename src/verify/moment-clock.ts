@@ -18,6 +18,10 @@ export type ClockAnswer =
         | 'NO_AUDIT_AFTER'
         /** An audit between the two failed. */
         | 'AUDIT_FAILED'
+        /** The certificate of the audit before the moment was no longer valid. */
+        | 'CERTIFICATE_ENDED'
+        /** The cluster was recovered between the two, and records of that time may be lost. */
+        | 'RECOVERY_BETWEEN'
         /** A stop, a release or a suspended key lies between the two. */
         | 'RESTRICTED_BETWEEN'
         /** Other time-stamping units were registered between the two. */
@@ -41,14 +45,15 @@ export function judgeClock(
     const isBefore = failure?.time != null && failure.time <= latest;
     return { answer: no(isBefore ? 'AUDIT_FAILED' : 'NO_AUDIT_BEFORE'), failure: isBefore ? failure : null };
   }
-  const isLeased = latest <= before.leaseEnd;
+  const isValid = latest < before.bundle.statement.validity.to.tai;
+  const isLeased = isValid && latest <= before.leaseEnd;
   if (failure !== null) {
     // What failed after the lease says nothing against the time within it.
     const isLater = failure.time !== null && failure.time > before.leaseEnd;
     const answer: ClockAnswer = isLeased && isLater ? { vouched: true, by: 'lease' } : no('AUDIT_FAILED');
     return { answer, failure };
   }
-  const gap = after === null ? 'NO_AUDIT_AFTER' : gapBetween(before, after);
+  const gap = after === null ? 'NO_AUDIT_AFTER' : isValid ? gapBetween(before, after) : 'CERTIFICATE_ENDED';
   if (after !== null && gap === null)
     return {
       answer: { vouched: true, by: 'bracket', sameSession: isSameSession(before, after) },
@@ -57,7 +62,9 @@ export function judgeClock(
   return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
 }
 
-function gapBetween({ standing: a }: Pass, { standing: b }: Pass) {
+function gapBetween(before: Pass, after: Pass) {
+  const [a, b] = [before.standing, after.standing];
+  if (before.recoveries !== after.recoveries) return 'RECOVERY_BETWEEN';
   if (a === null || b === null) return 'AUDITS_TOO_OLD';
   if (a.restrictions !== b.restrictions) return 'RESTRICTED_BETWEEN';
   const none = new Uint8Array(0);

@@ -4,6 +4,7 @@
  */
 
 import {
+  integerOf,
   readCertificateRecord,
   readMeasurementRecord,
   recordOf,
@@ -24,7 +25,9 @@ import { isSignedByOneOf } from './device-statements.js';
 import type { RecoveredBoundary } from './membership-chain.js';
 import { decodeReceipt, verifyLeaves, type ProvenLeaf } from './receipt.js';
 import { readRestriction, type Restriction } from './restriction.js';
-import type { TaiInterval } from '../time/types.js';
+import { taiFromDate } from '../time/leap-table.js';
+import type { TaiInterval, TaiNs } from '../time/types.js';
+import type { CheckpointLines } from './checkpoint.js';
 import type { SaltedUnits } from './units.js';
 
 /** An audit that was passed and certified. */
@@ -33,6 +36,8 @@ export interface Pass {
   readonly sequence: number;
   /** Leaf of its measurement: what is recorded behind it came later. */
   readonly leaf: number;
+  /** How many recoveries of the cluster lie before its measurement. */
+  readonly recoveries: number;
   readonly measured: TaiInterval;
   /** When its certificate was recorded. Nobody may issue by an audit before that. */
   readonly issued: bigint;
@@ -57,6 +62,11 @@ interface Sighting extends RecordedStanding {
 
 export interface Evidence {
   readonly ok: true;
+  readonly device: string;
+  /** When the newest checkpoint in the evidence was cosigned, TAI ns. */
+  readonly signedAt: TaiNs;
+  /** The recoveries of the cluster before its checkpoints, oldest first. */
+  readonly recoveries: readonly RecoveredBoundary[];
   /** In the order of their numbers. */
   readonly passes: readonly Pass[];
   readonly failures: readonly FailedAudit[];
@@ -67,7 +77,9 @@ export interface Evidence {
 
 export interface EvidenceRefusal {
   readonly ok: false;
-  readonly codes: readonly ('EVIDENCE_MISSING' | 'OTHER_DEVICE' | 'NOT_ONE_CHECKPOINT' | 'OTHER_RECORDS')[];
+  readonly codes: readonly (
+    'EVIDENCE_MISSING' | 'OTHER_DEVICE' | 'NOT_ONE_CHECKPOINT' | 'OTHER_RECORDS' | 'SEQUENCE_GAP'
+  )[];
   readonly message: string;
 }
 
@@ -77,6 +89,8 @@ interface Proof {
   readonly recoveries: readonly RecoveredBoundary[];
 }
 
+type StampedProof = Proof & { readonly lines: CheckpointLines };
+
 export function readEvidence(
   files: readonly Uint8Array[],
   trust: BundleTrust,
@@ -85,13 +99,17 @@ export function readEvidence(
   const brackets = files.flatMap((file) => bracketIn(file) ?? []);
   if (!brackets.every(isUnderOneCheckpoint))
     return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
-  const proofs: Proof[] = [];
+  const proofs: StampedProof[] = [];
   const passes: Pass[] = [];
   for (const receipt of files.flatMap((file) => bracketIn(file)?.receipts ?? [file])) {
     const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
     if (!bundle.ok) return bundle;
     passes.push(passOf(bundle, verifier));
-    proofs.push({ checkpoint: bundle.receipt.checkpoint, recoveries: bundle.recoveries });
+    proofs.push({
+      checkpoint: bundle.receipt.checkpoint,
+      recoveries: bundle.recoveries,
+      lines: bundle.lines,
+    });
   }
   for (const bracket of brackets) {
     const proven = provenBy(bracket, trust, verifier);
@@ -108,6 +126,7 @@ export function readEvidence(
     passes,
     brackets.flatMap(({ records }) => records),
     brackets.flatMap(({ units }) => units ?? []),
+    proofs,
   );
 }
 
@@ -115,6 +134,7 @@ function gathered(
   passes: readonly Pass[],
   records: readonly ProvenLeaf[],
   units: readonly SaltedUnits[],
+  proofs: readonly StampedProof[],
 ): Evidence | EvidenceRefusal {
   const devices = passes.map(({ bundle }) => bundle.statement.audited.device);
   const measured = [...passes.map(({ bundle }) => bundle.receipt.measurement), ...records].flatMap(
@@ -127,12 +147,17 @@ function gathered(
     return refuse('EVIDENCE_MISSING', 'there is no receipt of an audit that was passed');
   if (devices.some((other) => other !== device))
     return refuse('OTHER_DEVICE', 'the receipts are of different devices, and one says nothing of the other');
+  if (hasGap(passes))
+    return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
   const isAbout = ({ leaf, index }: ProvenLeaf): boolean =>
     (readMeasurementRecord(leaf) ?? readRestriction(leaf, index))?.device === device;
   if (!records.every(isAbout))
     return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
   return {
     ok: true,
+    device,
+    signedAt: proofs.map(({ lines }) => signedAtOf(lines)).reduce((a, b) => (a > b ? a : b)),
+    recoveries: proofs[0]?.recoveries ?? [],
     passes,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
     restrictions,
@@ -142,6 +167,10 @@ function gathered(
     units,
   };
 }
+
+/** The earliest time-stamp on a checkpoint, so that one fast clock does not make evidence look newer than it is. */
+export const signedAtOf = ({ timestamped }: CheckpointLines): TaiNs =>
+  taiFromDate(timestamped.length === 0 ? 0 : 1000 * Math.min(...timestamped.map(({ seconds }) => seconds)));
 
 const isUnderOneCheckpoint = ({ checkpoint, receipts }: Bracket): boolean =>
   receipts.every((receipt) => {
@@ -160,6 +189,7 @@ function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): Pass {
     bundle,
     sequence: bundle.statement.sequence,
     leaf: measurement.index,
+    recoveries: recoveriesBefore(measurement.leaf, bundle.recoveries),
     measured: { earliest: measuredAt.earliest, latest: measuredAt.latest },
     issued: readCertificateRecord(issuance.leaf)?.time ?? measuredAt.latest,
     leaseEnd: measuredAt.earliest + lease,
@@ -168,6 +198,19 @@ function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): Pass {
     isSignedWith: (spki) => areReadingsSigned(measurement.leaf, spki, verifier),
   };
 }
+
+/** A record names the entry of the consensus log that made it, and a recovery the last entry that survived. */
+function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBoundary[]): number {
+  const entry = integerOf(recordOf(leaf)?.get('index')) ?? 0n;
+  return recoveries.filter(({ lastIndex }) => BigInt(lastIndex) < entry).length;
+}
+
+/** Every audit has a leaf of its own, so numbers can grow faster than the log only where a recovery made them jump. */
+const hasGap = (passes: readonly Pass[]): boolean =>
+  passes.some((next, i) => {
+    const first = passes[i - 1];
+    return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;
+  });
 
 function areReadingsSigned(measurement: Uint8Array, spki: Uint8Array, verifier: SignatureVerifier): boolean {
   const record = recordOf(measurement);
@@ -184,11 +227,11 @@ function provenBy(
   { checkpoint, members, records }: Bracket,
   { policy, membership }: BundleTrust,
   verifier: SignatureVerifier,
-): (Proof & { readonly ok: true }) | BundleRefusal {
+): (StampedProof & { readonly ok: true }) | BundleRefusal {
   const trust = { policy, verifier, ...(membership === undefined ? {} : { membership }) };
   const verdict = verifyLeaves({ checkpoint, ...(members ? { members } : {}) }, records, trust);
   return verdict.ok
-    ? { ok: true, checkpoint, recoveries: verdict.recoveries }
+    ? { ok: true, checkpoint, recoveries: verdict.recoveries, lines: verdict.lines }
     : fromReceipt(verdict.reasons, verdict.detail);
 }
 

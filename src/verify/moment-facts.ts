@@ -1,6 +1,5 @@
 /** What every wording of an answer about a moment states beside the answer itself. */
 
-import { taiNs } from '../time/types.js';
 import { readMeasurementRecord } from './audit-records.js';
 import type { VerifiedBundle } from './certificate-bundle.js';
 
@@ -9,11 +8,6 @@ export function widestLimit(before: VerifiedBundle | null, after: VerifiedBundle
   const limits = [before, after].map((audit): bigint => audit?.statement.limits.offset ?? 0n);
   return limits.reduce((a, b) => (a > b ? a : b));
 }
-
-export const leaseEndOf = ({ statement: { lease, measuredAt } }: VerifiedBundle) => ({
-  best: taiNs(measuredAt.earliest + lease),
-  taiMinusUtc: measuredAt.taiMinusUtc,
-});
 
 /** Audits from before state machine version 6 do not, and so never show that no stop was recorded late. */
 export const countsRestrictions = ({ receipt }: VerifiedBundle): boolean =>

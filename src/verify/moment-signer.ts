@@ -1,6 +1,7 @@
 /** Did a registered time-stamping unit of the audited device sign a time-stamp token? */
 
 import {
+  checkSignature,
   isTokenOf,
   readUnitCertificate,
   type TimeStampToken,
@@ -23,7 +24,16 @@ export type SignerAnswer =
         /** None of them signed the token. */
         | 'ANOTHER_SIGNER'
         /** The certificate of the unit was not valid then. */
-        | 'UNIT_NOT_VALID';
+        | 'UNIT_NOT_VALID'
+        /** The key of the certificate that the token names did not make its signature: the token is altered. */
+        | 'SIGNATURE_WRONG';
+    }
+  | {
+      readonly registered: false;
+      /** The signature may be sound, but nothing here relies on its hash or its key. */
+      readonly because: 'ALGORITHM_NOT_JUDGED';
+      /** E.g. SHA-1, RSA-1024, brainpoolP256r1. */
+      readonly algorithm: string;
     };
 
 export function judgeSigner(
@@ -31,16 +41,24 @@ export function judgeSigner(
   before: Pass | null,
   given: readonly SaltedUnits[],
 ): SignerAnswer {
-  const no = (because: Extract<SignerAnswer, { registered: false }>['because']): SignerAnswer => ({
+  const no = (
+    because: Exclude<Extract<SignerAnswer, { registered: false }>['because'], 'ALGORITHM_NOT_JUDGED'>,
+  ): SignerAnswer => ({
     registered: false,
     because,
   });
+  const hash = before?.standing?.units ?? null;
+  const listed = hash === null ? [] : given.flatMap((one) => unitsOf(hash, one) ?? []);
+  const units = listed.flatMap((der) => readUnitCertificate(der) ?? []);
+  // These come first, because no further evidence would change them.
+  const signature = checkSignature(token, units);
+  if (signature === 'wrong') return no('SIGNATURE_WRONG');
+  if (typeof signature === 'object')
+    return { registered: false, because: 'ALGORITHM_NOT_JUDGED', algorithm: signature.notJudged };
   if (before === null) return no('NO_AUDIT_BEFORE');
-  const hash = before.standing?.units ?? null;
   if (hash === null) return no('NO_UNITS');
-  const units = given.flatMap((one) => unitsOf(hash, one) ?? []);
-  if (units.length === 0) return no('UNITS_NOT_GIVEN');
-  const unit = units.flatMap((der) => readUnitCertificate(der) ?? []).find((one) => isTokenOf(token, one));
+  if (listed.length === 0) return no('UNITS_NOT_GIVEN');
+  const unit = units.find((one) => isTokenOf(token, one));
   if (unit === undefined) return no('ANOTHER_SIGNER');
   // By genTime itself, as other verifiers do. Its accuracy says when the token was made, not how long a certificate lasts.
   const { seconds } = token;

@@ -81,11 +81,11 @@ test.serial('a court gets one file and one answer', async (t) => {
   const token = file('document.tsr');
   const byToken = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('by-token'));
   t.is(byToken.code, 0, byToken.out + byToken.err);
-  t.regex(byToken.out, /^signer +CN=Example Unit 7, a registered/m);
+  t.regex(byToken.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
   // Evidence about its own interval: it may begin before the permission that was in force when the token was made.
   const judged = await admin('cert', 'verify', file('by-token.bracket'), '--token', token);
   t.is(judged.code, 0, judged.out + judged.err);
-  t.regex(judged.out, /^signer +CN=Example Unit 7, a registered/m);
+  t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
   const audited = await admin('audit', 'verify');
   t.is(audited.code, 0, audited.out + audited.err);
 });

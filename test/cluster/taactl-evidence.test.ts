@@ -164,7 +164,7 @@ test.serial('a certificate is fetched, shown and verified; without its receipt i
   );
   t.regex(
     (await asAdmin('cert', 'show', file('audit.receipt'), '--later')).out,
-    /known later +2 \(the certificate stands as it is\)[^]*Circular T 467; known later/,
+    /corrections +2 \(they change no certificate\)[^]*Circular T 467; known later/,
   );
 
   t.is((await verify(file('audit.receipt'))).code, 0);
@@ -176,7 +176,7 @@ test.serial('a certificate is fetched, shown and verified; without its receipt i
   t.is(missing.code, 4);
   t.deepEqual(missing.json()['reasons'], ['RECEIPT_MISSING']);
   const late = await verify(file('audit.receipt'), '--at', '2001-01-01T00:00:00Z', '-o', 'json');
-  t.deepEqual([late.code, late.json()['reasons']], [4, ['OUTSIDE_VALIDITY']]);
+  t.deepEqual([late.code, late.json()['answer']], [6, 'notShown']);
   t.is((await verify(file('audit.receipt'), '--at', 'noon')).code, 2);
 
   const receipt = decodeReceipt(new Uint8Array(readFileSync(file('audit.receipt'))));

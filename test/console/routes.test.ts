@@ -4,6 +4,7 @@ import { label, posixMs } from '../../src/console/routes/instants.js';
 import { clockPast, clocks } from '../../src/console/view/clocks/api.js';
 import { overview } from '../../src/console/view/overview/api.js';
 import * as tsas from '../../src/console/view/tsas/api.js';
+import * as evidenceApi from '../../src/console/view/tsas/evidence-api.js';
 import { DAY, HOUR, SECOND, YEAR } from '../../src/console/view/window.js';
 import { durNs } from '../../src/time/types.js';
 import { MS, S } from '../authority/cluster.js';
@@ -48,7 +49,7 @@ test.serial('an auditor sees every device, and a subscriber only its own', async
   for (const asked of [
     () => own.ask(tsas.device, { device: rivalDevice }),
     () => own.ask(tsas.devicePast, { ...window, device: rivalDevice, failed: false }),
-    () => own.ask(tsas.evidenceFile, { device: rivalDevice, at: '2026-11-24T12:00:00Z' }),
+    () => own.ask(evidenceApi.evidenceFile, { device: rivalDevice, at: '2026-11-24T12:00:00Z' }),
   ])
     t.is(await refusalOf(asked()), 'failed NOT_FOUND');
   t.is(await refusalOf(own.ask(clockPast, { ...window, node: 'n1' })), 'denied ROLE_NOT_ALLOWED');
@@ -74,17 +75,17 @@ for (const role of ['admin', 'subscriber'] as const)
         failures.map(({ result }) => result),
         ['failed'],
       );
-      t.like(await ask(tsas.evidence, { device, at: audits[1]?.moment ?? '' }), {
-        clock: { yes: true, code: 'bracket' },
-        issuing: { yes: true },
+      t.like(await ask(evidenceApi.evidence, { device, at: audits[1]?.moment ?? '' }), {
+        answer: 'provisional',
+        tone: 'warn',
         before: { sequence: 4 },
         after: { sequence: 5 },
       });
-      t.like(await ask(tsas.evidence, { device, at: failures[0]?.moment ?? '' }), {
-        clock: { yes: false },
-        issuing: { yes: false, code: 'AUDIT_FAILED' },
+      t.like(await ask(evidenceApi.evidence, { device, at: failures[0]?.moment ?? '' }), {
+        answer: 'no',
+        tone: 'bad',
       });
-      t.regex(await refusalOf(ask(tsas.evidence, { device, at: 'yesterday' })), /^failed/);
+      t.regex(await refusalOf(ask(evidenceApi.evidence, { device, at: 'yesterday' })), /^failed/);
     },
   );
 
@@ -92,9 +93,9 @@ test.serial('evidence is held to the genesis that the person gave, whichever the
   const node = await nodeOf(t, world);
   const moment = { device, at: label(world.cluster.now - 90n * S) };
   const under = async (genesis: Uint8Array | null) =>
-    (await consoleOf(t, world, node, 'auditor', genesis)).ask(tsas.evidence, moment);
-  t.like(await under(null), { isOwnGenesis: false, clock: { yes: true } });
-  t.like(await under(world.genesisFile), { isOwnGenesis: true, clock: { yes: true } });
+    (await consoleOf(t, world, node, 'auditor', genesis)).ask(evidenceApi.evidence, moment);
+  t.like(await under(null), { isOwnGenesis: false, answer: 'provisional' });
+  t.like(await under(world.genesisFile), { isOwnGenesis: true, answer: 'provisional' });
   const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
   t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
 });

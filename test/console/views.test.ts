@@ -9,8 +9,6 @@ import { flat, h, textOf, type Child, type Tag } from '../../src/console/view/ht
 import { languages } from '../../src/console/view/language.js';
 import { overviewView } from '../../src/console/view/overview/page.js';
 import { withGaps } from '../../src/console/view/past.js';
-import type { Evidence } from '../../src/console/view/tsas/api.js';
-import { evidenceView } from '../../src/console/view/tsas/evidence.js';
 import { listView } from '../../src/console/view/tsas/list.js';
 import { moved, SECOND, windowIn, YEAR, zoomed } from '../../src/console/view/window.js';
 import { serviceDefinition } from '../../src/wire/descriptor.js';
@@ -169,29 +167,6 @@ test('a subscriber, who is shown no past of the clocks, is led to the reports', 
   t.deepEqual(
     tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
     ['#/reports'],
-  );
-});
-
-test('the page of evidence says no more than the verifier', (t) => {
-  const audit = { sequence: 2, label: '2026-11-24T12:00:30Z', node: 'tokyo', found: null };
-  const shown = (
-    yes: boolean,
-    [clock, issuing]: readonly [string, string],
-    after: Evidence['after'],
-  ): string => {
-    const answers = { clock: { yes, code: clock }, issuing: { yes, code: issuing } };
-    const about = { name: 'tsa', moment: '2026-11-24T12:00:00Z', laboratory: false, isOwnGenesis: false };
-    return textOf(evidenceView({ ...about, ...answers, before: audit, after }, 'd', () => 0, 'en'));
-  };
-  t.regex(
-    shown(true, ['lease', 'provisional'], null),
-    /vouched for.*unless an audit failed.*permitted.*unless/,
-  );
-  t.notRegex(shown(true, ['bracket', 'provisional'], audit), /unless/);
-  t.regex(shown(false, ['AUDIT_FAILED', 'AUDIT_FAILED'], audit), /was not vouched for.*was not permitted/);
-  t.notRegex(
-    shown(false, ['RESTRICTED_BETWEEN', 'RESTRICTED_BETWEEN'], audit),
-    /was not (vouched|permitted)/,
   );
 });
 

@@ -37,8 +37,8 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
     mimeType: 'text/plain',
     buffer: readFileSync(fixture('formats/bracket-genesis.cbor')),
   });
-  await says('The clock was vouched for, and the TSA was permitted to issue');
-  await says('JP, Example TSA, Unit 1');
+  await says('Provisional: the clock was vouched for, and the TSA was permitted to issue');
+  await says('C=JP, O=Example TSA, CN=Unit 1');
   t.deepEqual(await barriersOf(page), []);
   await page.getByRole('button', { name: 'Remove: <img src=x>' }).click();
   const other = JSON.stringify([...readFileSync(fixture('formats/members-genesis.cbor'))]);
@@ -47,7 +47,7 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))`);
   await says('Not verified');
   await page.getByRole('link', { name: '日本語' }).click();
-  await says('検証できませんでした');
+  await says('検証できません');
 
   const { genesisFile, status, signed } = signingCluster();
   writeFileSync(index, statusPage(status, signed(), genesisFile));
@@ -59,6 +59,6 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await says('This status is out of date');
   writeFileSync(index, statusPage(status, signed().replace('reduced', 'operating'), genesisFile));
   await page.reload();
-  await says('This status was altered');
+  await says('this status was altered');
   t.deepEqual(remarks, []);
 });

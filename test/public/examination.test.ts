@@ -7,7 +7,7 @@ import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
 import { bytesOf, hexOf } from '../../src/base/bytes.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { encodePem } from '../../src/pki/pem.js';
-import type { Answer, Language } from '../../src/public/answer.js';
+import type { Language, Presentation } from '../../src/verify/answer/text.js';
 import { examine, recognise } from '../../src/public/examination.js';
 import { answerOf } from '../../src/public/finding-words.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
@@ -34,7 +34,7 @@ const { certificate } = decodeReceipt(first);
 const findingOf = (files: readonly Uint8Array[], typed: { at?: string; published?: string } = {}) =>
   examine({ files: files.map(recognise), at: '', published: '', ...typed });
 
-const wordsOf = ({ title, lead, sections }: Answer, language: Language): string =>
+const wordsOf = ({ title, lead, sections }: Presentation, language: Language): string =>
   [title, lead, ...sections.flatMap(({ lines }) => lines.map(({ text }) => text))]
     .map((one) => one[language])
     .join('\n');
@@ -79,16 +79,16 @@ test('a certificate holds with its own receipt only, also beside other evidence'
   t.like(findingOf([certificate, genesis]), { codes: ['RECEIPT_MISSING'] });
   t.like(findingOf([certificate, genesis, next]), { codes: ['RECEIPT_OF_ANOTHER_CERTIFICATE'] });
   t.like(findingOf([certificate, genesis, bracket, token]), { codes: ['RECEIPT_MISSING'] });
-  t.like(findingOf([genesis, bracket, golden('tokens/sha1.tsr')]), { codes: ['TOKEN_UNREADABLE'] });
+  t.like(findingOf([genesis, bracket, golden('tokens/sha1.tsr')]), { judged: { answer: 'notShown' } });
 });
 
 test('an answer depends on the genesis, and says so until its published hash is typed', (t) => {
   const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
-  const lead = (published: string): string =>
-    answerOf(findingOf([genesis, first], { published }), taiNs(0n)).lead.en;
+  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const lead = (published: string): string => shown(published).lead.en;
   t.regex(lead(''), /if the genesis is the right one.*laboratory/);
   t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the right one|not the one/);
-  t.regex(lead('0'.repeat(64)), /^This genesis is not the one whose hash you typed/);
+  t.regex(shown('0'.repeat(64)).title.en, /^Not verified: this genesis is not the one whose hash you typed/);
 });
 
 test('the page and taactl give the same answer for each moment of a story', async (t) => {
@@ -110,20 +110,20 @@ test('the page and taactl give the same answer for each moment of a story', asyn
   const [genesisFile, file] = [join(directory, 'genesis'), join(directory, 'bracket')];
   writeFileSync(genesisFile, tsa.genesisFile);
   const moments = [
-    [again + 20n * S, 0, /^The clock was vouched for/, /^時計は保証され/],
+    [again + 20n * S, 0, /^Provisional: the clock was vouched for/, /^暫定：時計は保証され/],
     [
       passed + 45n * S,
       6,
-      /A stop order stood since .*\u2068<b>\ufffdroom open\u2069/,
+      /^No: a stop order stood since .*\u2068<b>room open\u2069/,
       /停止指示が出ていました/,
     ],
     [
       again + LEASE + 60n * S,
       6,
-      /No\. The lease of audit 2 had ended/,
+      /^No: the lease of audit 2 had ended/,
       /監査 2 のリースは .*（日本時間）に終了/,
     ],
-    [late + 60n * S, 6, /No\. Audit 4 failed at/, /監査 4 が .*不合格になりました/],
+    [late + 60n * S, 6, /^No: audit 4 failed at/, /監査 4 が .*不合格になりました/],
   ] as const;
   for (const [moment, code, en, ja] of moments) {
     const evidence = await bracketFromLog(tsa.log(), device, instant(moment).at);
@@ -131,7 +131,7 @@ test('the page and taactl give the same answer for each moment of a story', asyn
     writeFileSync(file, evidence);
     t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, code);
     const answer = answerOf(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
-    t.is(answer.tone, code === 0 ? 'good' : 'bad');
+    t.is(answer.tone, code === 0 ? 'doubt' : 'bad');
     t.regex(wordsOf(answer, 'en'), en);
     t.regex(wordsOf(answer, 'ja'), ja);
   }

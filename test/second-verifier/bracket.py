@@ -23,6 +23,7 @@ class Audit(NamedTuple):
     latest: int
     issued: int
     lease_end: int
+    valid_to: int
     record: dict
 
 
@@ -55,6 +56,8 @@ def judge(audits: list[Audit], records: list[Record], moment: int) -> dict:
 
 
 def _is_vouched_for(before: Audit, after: Audit | None, measured: list[dict], moment: int) -> bool:
+    if moment >= before.valid_to:
+        return False
     leased = moment <= before.lease_end
     failure = _failure(before, after, measured)
     if failure is not None:
@@ -120,7 +123,7 @@ def _audit(genesis: Genesis, data: bytes, checkpoint: bytes) -> Audit:
     measured_at = statement["measuredAt"]
     return Audit(statement["sequence"], receipt.measurement["index"], measured_at["earliest"], measured_at["latest"],
                  cbor.decode(receipt.issuance["leaf"])["time"], measured_at["earliest"] + statement["lease"],
-                 cbor.decode(receipt.measurement["leaf"]))
+                 statement["validity"]["to"]["tai"], cbor.decode(receipt.measurement["leaf"]))
 
 
 def _records(genesis: Genesis, fields: dict) -> list[Record]:

@@ -62,20 +62,13 @@ test('a receipt alone was "verified" for any time of its day; beyond the lease i
   const { measured, first, next, verify } = await evidence('lease', (tsa) => tsa.wait(600n * S));
   const within = await verify(first, '--at', label(measured + 60n * S));
   t.is(within.code, 0, within.err);
-  t.regex(
-    within.out,
-    /^answer +the clock was vouched for, and the TSA was permitted to issue \(provisional\)$/m,
-  );
-  for (const part of ['clock', 'issuing'])
-    t.regex(
-      within.out,
-      new RegExp(`^${part} .*unless an audit failed or the TSA was stopped since; give`, 'm'),
-    );
+  t.regex(within.out, /^Provisional: the clock was vouched for, .* but the next audit, the settlement and/);
+  for (const part of ['clock', 'issuing']) t.regex(within.out, new RegExp(`^${part} +Provisional: `, 'm'));
   const later = label(measured + LEASE + 60n * S);
   const beyond = await verify(first, '--at', later);
   t.is(beyond.code, 6);
   t.regex(beyond.out, /^verified +yes/m, 'what was measured still holds');
-  t.regex(beyond.out, /^clock +not covered: audit 1 vouches until .*; give the next audit too$/m);
+  t.regex(beyond.out, /^Not shown: the moment is after the lease of audit 1 .* no later audit is given/);
   const both = await verify(next, first, '--at', later, '-o', 'json');
   t.is(both.code, 6);
   t.like(both.json()['moment'], {
@@ -85,31 +78,34 @@ test('a receipt alone was "verified" for any time of its day; beyond the lease i
     before: 1,
     after: 2,
   });
-  t.is(
-    (await verify(first, '--at', label(measured + 2n * DAY))).code,
-    4,
-    'its evidence has ended, as before',
-  );
+  const expired = await verify(first, '--at', label(measured + 2n * DAY));
+  t.deepEqual([expired.code, expired.out.slice(0, 10)], [6, 'Not shown:'], 'nothing was altered');
 });
 
 test('a time-stamp token is judged with the bracket: its signer, when it was made, and the permission', async (t) => {
   const { bracket, first, next, verify, file } = await evidence('token', (tsa) => tsa.wait(60n * S));
   const judged = await verify(bracket, '--token', tokenFile);
   t.is(judged.code, 0, judged.out + judged.err);
-  t.regex(judged.out, /^signer +C=JP, O=Example TSA, CN=Unit 1, a registered time-stamping unit/m);
-  t.regex(judged.out, /^clock +vouched for within 500 ms: audit 1 was passed before and audit 2 after it/m);
-  t.notRegex(judged.out, /provisional|was right/);
+  t.regex(
+    judged.out,
+    /^signer +Yes: the token was signed by C=JP, O=Example TSA, CN=Unit 1, a registered time-stamping unit/m,
+  );
+  t.regex(
+    judged.out,
+    /^clock +Yes: .* within 500 ms, because audit 1 was passed before the moment and audit 2/m,
+  );
+  t.notRegex(judged.out, /settlement|was right/);
   const another = await verify(bracket, '--token', fixture('tokens/ec.tsr'));
   t.is(another.code, 6);
-  t.regex(another.out, /^signer +ANOTHER ONE/m);
+  t.regex(another.out, /^No: no registered time-stamping unit of this device signed the token/);
   t.regex(
     (await verify(first, next, '--token', tokenFile)).out,
     /^signer .*taactl cert get DEVICE --token FILE/m,
   );
   const letter = file('.txt', Buffer.from('Dear court'));
   const wrong = await verify(bracket, '--token', letter);
-  t.is(wrong.code, 4);
-  t.regex(wrong.out, /not the time-stamp token of a TSA/);
+  t.is(wrong.code, 6);
+  t.regex(wrong.out, /^Not shown: .*time-stamp token/);
   for (const args of [[bracket], [first, next], [bracket, '--at', 'noon'], [letter, '--at', label(0n)]]) {
     const refused = await verify(...args);
     t.is(refused.code, 2, args.join(' '));
@@ -129,7 +125,7 @@ test('a stop and a failed audit are named with when they were', async (t) => {
   t.is(told.code, 6);
   t.regex(
     told.out,
-    /^issuing +NOT permitted: a stop order stood since 2026-.* \(leaf \d+: its room was open\)$/m,
+    /^No: a stop order stood since 2026-.* \(record \d+: its room was open\)\. TSA Example TSA, Unit 1 /,
   );
   const failed = await evidence('failed', (tsa) => {
     tsa.wait(60n * S);
@@ -137,7 +133,7 @@ test('a stop and a failed audit are named with when they were', async (t) => {
   });
   const ran = await failed.verify(failed.bracket, '--token', tokenFile);
   t.is(ran.code, 6);
-  t.regex(ran.out, /^clock +NOT vouched for: audit 2 failed at 2026-12-23T00:07/m);
+  t.regex(ran.out, /^No: audit 2 failed at 2026-12-23 00:07/);
 });
 
 test('what is exported is verified by OpenSSL alone, with the command that is printed, also when its certificates have expired', async (t) => {
@@ -163,7 +159,7 @@ test('what an audit passes is the operator’s limit, so the answer names the wi
   });
   const ran = await wide.verify(wide.bracket, '--token', tokenFile);
   t.is(ran.code, 0, ran.out + ran.err);
-  t.regex(ran.out, /^clock +vouched for within 3600 s: /m);
+  t.regex(ran.out, /^clock +Yes: the clock was vouched for within 3600 s, /m);
   t.regex(ran.out, /^audit before .*TSA - UTC in \[-2 ms, \+2 ms\], limit 500 ms$/m);
   t.regex(ran.out, /^audit after .*TSA - UTC in \[\+1199\.\d+ s, \+1200\.\d+ s\], limit 3600 s$/m);
 });
@@ -179,5 +175,5 @@ test('evidence from before version 6 never settles, and says so', async (t) => {
   const args = ['cert', 'verify', bracket, '--genesis', join(directory, 'old.genesis')];
   const ran = await taactl([...args, '--at', label(first + S)]);
   t.is(ran.code, 0, ran.out + ran.err);
-  t.regex(ran.out, /^issuing .*audits from before state machine version 6 do not show whether a stop was/m);
+  t.regex(ran.out, /^missing .*audits from before state machine version 6 do not show whether a stop was/m);
 });

@@ -1,65 +1,85 @@
 /** The evidence of a moment, fetched and judged like `taactl cert get --at`. */
 
-import { bracketFromLog } from '../../auditor/bracket-from-log.js';
+import { clusterSource, evidenceOfMoment } from '../../auditor/evidence-source.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { readInstant } from '../../files/written-instant.js';
 import type { Connection } from '../../operator/connection.js';
-import { nameOf } from '../../operator/device-name.js';
-import { LogReader } from '../../operator/log-reader.js';
-import { OwnLog } from '../../operator/own-log.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
+import { labelOf, typedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
+import { describeMoment } from '../../verify/answer/words.js';
 import { trustOfGenesis, type VerifiedBundle } from '../../verify/certificate-bundle.js';
 import { verifyGenesis } from '../../verify/genesis.js';
 import { judgeMoment } from '../../verify/moment.js';
-import { Refusal, type Given } from '../route.js';
-import type { Evidence, EvidentAudit, Moment } from '../view/tsas/api.js';
+import { answering, Refusal, serving, type Given, type Handler } from '../route.js';
+import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from './devices.js';
-import { label } from './instants.js';
 
-export async function bracketOf(asked: Given<Moment>, connection: Connection) {
-  const at = readInstant(asked.text('at'), builtinLeapTable);
-  const client = await clientOf(connection, asked.text('device'));
-  const { device, lastSequence } = client;
-  const moment = { earliest: at, latest: at };
-  const reader = connection.isOfSubscriber ? new OwnLog(connection, device) : new LogReader(connection);
+/** @param genesis the one that the person trusts; null: that of a node */
+export const evidenceRoutes = (genesis: Uint8Array | null): readonly Handler[] => [
+  answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection, genesis)),
+  serving(api.evidenceFile, async (asked, { connection }) => {
+    const { source, question, when, fileName } = await readQuestion(asked, connection);
+    return { name: `${fileName}.bracket`, bytes: (await evidenceOfMoment(source, question, when)).bracket };
+  }),
+  serving(api.doubtsFile, async (asked, { connection }) => {
+    const { source, fileName } = await readQuestion(asked, connection);
+    const doubts = await source.doubts();
+    if (!doubts.ok) throw new Refusal('NOT_FOUND', doubts.message);
+    return { name: `${fileName}.doubts`, bytes: doubts.file };
+  }),
+];
+
+async function readQuestion(asked: Given<api.Moment>, connection: Connection) {
+  const question = typedMoment(asked.text('at'), (text) => readInstant(text, builtinLeapTable));
+  const when = utcMomentOf(question.atUtc, question.isLeapSecond);
+  const source = clusterSource(connection, await clientOf(connection, asked.text('device')));
+  const label = labelOf(when);
+  // Both files have one name, so that `taactl cert verify` finds the doubts beside the bracket.
   return {
-    name: nameOf(client),
-    moment,
-    bytes: await bracketFromLog(reader, device, moment, Number(lastSequence)),
+    source,
+    question,
+    when,
+    label,
+    fileName: `${source.name}-${label.slice(0, 19).replaceAll(':', '')}Z`,
   };
 }
 
-/**
- * @param own the genesis that the person trusts; null: that of a node
- * @throws Refusal if what the node gave does not verify
- */
-export async function evidenceOf(
-  asked: Given<Moment>,
+const tones = { good: 'good', doubt: 'warn', bad: 'bad', plain: 'quiet' } as const;
+
+/** @throws Refusal if what the node gave does not verify */
+async function evidenceOf(
+  asked: Given<api.Moment>,
   connection: Connection,
   own: Uint8Array | null,
-): Promise<Evidence> {
-  const { name, moment, bytes } = await bracketOf(asked, connection);
-  const file = own ?? new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
-  const { genesis } = verifyGenesis(file, nodeVerifier);
-  const judged = judgeMoment([bytes], { atUtc: moment }, trustOfGenesis(genesis), nodeVerifier);
-  if (!judged.ok) throw new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
-  const { clock, issuing } = judged;
+): Promise<api.Evidence> {
+  const { source, question, when, label } = await readQuestion(asked, connection);
+  const { name, files, doubts, genesisFile } = await evidenceOfMoment(source, question, when);
+  const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
+  const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier);
+  if (!judged.ok)
+    throw 'messageJa' in judged
+      ? new Refusal('MALFORMED_MESSAGE', judged.message)
+      : new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
+  const { tone, title, scope, lines } = describeMoment(judged, name);
   return {
     name,
-    moment: label(moment.earliest),
+    moment: label,
     laboratory: genesis.lab,
     isOwnGenesis: own !== null,
-    clock: { yes: clock.vouched, code: clock.vouched ? clock.by : clock.because },
-    issuing: {
-      yes: issuing.permitted,
-      code: issuing.permitted ? (issuing.settled ? 'settled' : 'provisional') : issuing.because,
-    },
+    answer: judged.answer,
+    tone: tones[tone],
+    title,
+    scope,
+    lines: lines.map(({ label, text, tone = 'plain' }) => ({ label, text, tone: tones[tone] })),
+    hasDoubtsFile: doubts.ok,
     before: judged.before && auditIn(judged.before),
     after: judged.after && auditIn(judged.after),
   };
 }
 
-const auditIn = ({ statement: { sequence, measuredAt, auditor, result } }: VerifiedBundle): EvidentAudit => ({
+const auditIn = ({
+  statement: { sequence, measuredAt, auditor, result },
+}: VerifiedBundle): api.EvidentAudit => ({
   sequence,
   label: measuredAt.utc,
   node: auditor.node,

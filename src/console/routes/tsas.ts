@@ -2,11 +2,11 @@
 
 import type { Connection } from '../../operator/connection.js';
 import { nameOf } from '../../operator/device-name.js';
-import { answering, ordering, Refusal, serving, type ConsolePage, type Handler } from '../route.js';
+import { answering, ordering, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { pastOfDevice } from './device-past.js';
 import { clientOf, deviceOf } from './devices.js';
-import { bracketOf, evidenceOf } from './evidence.js';
+import { evidenceRoutes } from './evidence.js';
 import { label } from './instants.js';
 import { GLANCE_MS, survey } from './survey.js';
 
@@ -40,11 +40,7 @@ export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
     }),
     answering(api.device, (asked, { connection }) => detailsOf(connection, asked.text('device'))),
     answering(api.devicePast, (asked, { connection }) => pastOfDevice(asked, connection)),
-    answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection, genesis)),
-    serving(api.evidenceFile, async (asked, { connection }) => {
-      const { name, moment, bytes } = await bracketOf(asked, connection);
-      return { name: `${name}-${label(moment.earliest).slice(0, 19).replaceAll(':', '')}Z.bracket`, bytes };
-    }),
+    ...evidenceRoutes(genesis),
     orderOn(api.stop, 'stopClient'),
     orderOn(api.release, 'releaseClient'),
   ],

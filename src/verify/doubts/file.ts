@@ -10,7 +10,7 @@ import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { fromReceipt, type BundleRefusalCode, type BundleTrust } from '../certificate-bundle.js';
 import type { CheckpointLines } from '../checkpoint.js';
-import { readSteps, stepBody, type MembershipStep } from '../membership-chain.js';
+import { readSteps, stepBody, type MembershipStep, type RecoveredBoundary } from '../membership-chain.js';
 import { HASH_BYTES, leafHash, verifyInclusion } from '../merkle.js';
 import { MAX_NOTE_BYTES } from '../note.js';
 import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from '../receipt.js';
@@ -83,6 +83,8 @@ export interface VerifiedDoubts {
   readonly complete: boolean;
   /** Leaf index of the record. */
   readonly leaf: number;
+  /** The recoveries of the cluster before the checkpoint, oldest first. */
+  readonly recoveries: readonly RecoveredBoundary[];
 }
 
 export type DoubtsRefusalCode =
@@ -133,6 +135,7 @@ export function verifyDoubts(
     asOf: dateOf(root, proven.lines),
     complete: root.complete,
     leaf: record.index,
+    recoveries: proven.recoveries,
   };
 }
 

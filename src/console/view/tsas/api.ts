@@ -1,4 +1,4 @@
-import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
+import { orderRoute, route, type Nothing } from '../api.js';
 import type { Device } from '../devices.js';
 import type { InBoth } from '../language.js';
 import type { PastAnswer } from '../past.js';
@@ -50,31 +50,6 @@ export interface DevicePast extends PastAnswer {
 }
 
 export const devicePast = route<Window & { device: string; failed: boolean }, DevicePast>('tsas/past');
-
-/** `at` as a person writes a time. */
-export type Moment = { readonly device: string; readonly at: string };
-
-/** The codes are those of taactl cert verify. */
-export interface Evidence {
-  readonly name: string;
-  readonly moment: string;
-  readonly laboratory: boolean;
-  readonly isOwnGenesis: boolean;
-  readonly clock: { readonly yes: boolean; readonly code: string };
-  readonly issuing: { readonly yes: boolean; readonly code: string };
-  readonly before: EvidentAudit | null;
-  readonly after: EvidentAudit | null;
-}
-
-export interface EvidentAudit {
-  readonly sequence: number;
-  readonly label: string;
-  readonly node: string;
-  readonly found: Device['found'];
-}
-
-export const evidence = route<Moment, Evidence>('tsas/evidence');
-export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
 
 export const stop = orderRoute<{ device: string; reason: string }>('tsas/stop');
 export const release = orderRoute<{ device: string; reason: string }>('tsas/release');

@@ -3,37 +3,69 @@
 import { foundText } from '../devices.js';
 import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
-import { translated, type Language } from '../language.js';
-import { banner, button, card, columns, heading, link, note, table, type Column } from '../parts.js';
+import { inBoth, type Language } from '../language.js';
+import { badge, banner, button, card, facts, heading, link, note, table, type Column } from '../parts.js';
 import type { Visit } from '../visit.js';
-import { evidence, evidenceFile, type Evidence, type EvidentAudit, type Moment } from './api.js';
+import {
+  doubtsFile,
+  evidence,
+  evidenceFile,
+  type Evidence,
+  type EvidentAudit,
+  type Moment,
+} from './evidence-api.js';
 import { words } from './words.js';
 
-/** Only these prove a no. With any other reason the evidence leaves the question open, as `taactl cert verify` says. */
-const refutations = ['AUDIT_FAILED', 'LEASE_ENDED', 'RESTRICTED'];
+const evidenceWords = inBoth({
+  en: {
+    download: 'Download the evidence',
+    downloadDoubts: 'Download the doubts file',
+    parts: 'The answer in detail',
+    restsOn: 'The certificates on which this rests',
+    before: 'Before',
+    after: 'After',
+    verified:
+      'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the files with your own genesis, save both in one folder:',
+    verifiedByOwn:
+      'The console has verified signatures and proofs against your genesis. To judge the files elsewhere, save both in one folder:',
+    laboratory: 'A laboratory proves no traceability to UTC(NICT).',
+  },
+  ja: {
+    download: '証拠をダウンロード',
+    downloadDoubts: '疑義ファイルをダウンロード',
+    parts: '回答の詳細',
+    restsOn: '根拠となる証明書',
+    before: '直前',
+    after: '直後',
+    verified:
+      '署名と証明は、クラスタから取得したジェネシスを基にコンソールが検証しました。お手元のジェネシスで検証するには、両方のファイルを同じフォルダーに保存して次を実行します。',
+    verifiedByOwn:
+      '署名と証明は、指定されたジェネシスを基にコンソールが検証しました。別の場所で検証するには、両方のファイルを同じフォルダーに保存して次を実行します。',
+    laboratory: '実験環境の証拠は、UTC(NICT) へのトレーサビリティを証明しません。',
+  },
+});
+
+type Save = (file: typeof evidenceFile) => void;
 
 export function openEvidence(visit: Visit, moment: Moment): void {
   visit.live(
     () => visit.ask(evidence, moment),
-    (answer) => evidenceView(answer, moment.device, () => visit.save(evidenceFile, moment), visit.language),
+    (answer) => evidenceView(answer, moment.device, (file) => visit.save(file, moment), visit.language),
     null,
   );
 }
 
-export function evidenceView(shown: Evidence, device: string, onSave: () => void, language: Language): Child {
-  const say = words[language];
-  const answer = ({ yes, code }: Evidence['clock'], ifYes: string, ifNo: string, ifOpen: string): Child => {
-    const why = h('p', {}, translated(say.because, code));
-    if (!yes) return refutations.includes(code) ? banner('bad', ifNo, why) : banner('warn', ifOpen, why);
-    // One audit says nothing of what came after it.
-    const isLast = shown.after === null && code !== 'settled';
-    return banner('good', ifYes, why, isLast && h('p', {}, say.unlessSince));
-  };
+export function evidenceView(shown: Evidence, device: string, save: Save, language: Language): Child {
+  const [say, own] = [words[language], evidenceWords[language]];
+  const lines = shown.lines.map(
+    ({ label, text, tone }) =>
+      [tone === 'quiet' ? label[language] : badge(tone, label[language]), text[language]] as const,
+  );
   const audits = (['before', 'after'] as const).flatMap((side) =>
     shown[side] ? [{ ...shown[side], side }] : [],
   );
   const ofAudit: readonly Column<EvidentAudit & { readonly side: 'before' | 'after' }>[] = [
-    { title: say.audit, cell: ({ side, sequence }) => [sequence, h('span', { class: 'aside' }, say[side])] },
+    { title: say.audit, cell: ({ side, sequence }) => [sequence, h('span', { class: 'aside' }, own[side])] },
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.node, cell: ({ node }) => theirs(node) },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
@@ -43,19 +75,18 @@ export function evidenceView(shown: Evidence, device: string, onSave: () => void
     heading(
       say.ofMoment,
       [theirs(shown.name), ' · ', time(shown.moment)],
-      button(say.download, onSave, 'primary'),
+      button(own.download, () => save(evidenceFile), 'primary'),
+      shown.hasDoubtsFile && button(own.downloadDoubts, () => save(doubtsFile)),
     ),
-    columns(
-      answer(shown.clock, say.vouched, say.notVouched, say.vouchingOpen),
-      answer(shown.issuing, say.permitted, say.notPermitted, say.permissionOpen),
-    ),
+    banner(shown.tone, shown.title[language], shown.scope && h('p', {}, shown.scope[language])),
+    card(own.parts, facts(lines)),
     audits.length > 0 &&
       card(
-        say.restsOn,
-        table(say.restsOn, ofAudit, audits, ({ side }) => side),
+        own.restsOn,
+        table(own.restsOn, ofAudit, audits, ({ side }) => side),
       ),
-    note(shown.isOwnGenesis ? say.verifiedByOwn : say.verified),
-    h('pre', {}, `taactl cert verify FILE --at ${shown.moment} --genesis GENESIS`),
-    shown.laboratory && note(say.laboratory),
+    note(shown.isOwnGenesis ? own.verifiedByOwn : own.verified),
+    h('pre', {}, `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS`),
+    shown.laboratory && note(own.laboratory),
   ];
 }

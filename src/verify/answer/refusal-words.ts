@@ -1,82 +1,26 @@
-/** Why the page cannot answer yet, and why evidence does not hold, for a reader who knows nothing of logs. */
+/** Why evidence does not hold, for a reader who knows nothing of logs. */
 
-import { said, type Said } from './answer.js';
-import type { FileKind, Lack, RefusalCode } from './examination.js';
+import type { GenesisError } from '../genesis.js';
+import type { MomentRefusal, QuestionRefusal } from '../moment.js';
+import { joined, said, type Said } from './text.js';
 
-export const kindWords: Readonly<Record<FileKind, Said>> = {
-  genesis: said('Genesis', 'ジェネシス'),
-  receipt: said('Receipt', '受領証'),
-  bracket: said('Bracket', 'ブラケット'),
-  certificate: said('Certificate', '時刻差証明書'),
-  token: said('Time-stamp token', 'タイムスタンプトークン'),
-  status: said('Status of a TAA', 'TAA の稼働状況'),
-  unknown: said('Not recognised', '種類を判別できません'),
-  tooLarge: said('Larger than 10 MB', '10 MB を超えています'),
-  unreadable: said('Cannot be read', '読み込めません'),
-};
+export type RefusalCode =
+  | Exclude<MomentRefusal, QuestionRefusal>['codes'][number]
+  | GenesisError['code']
+  | 'OTHER_GENESIS'
+  | 'STATUS_NOT_SIGNED';
 
-export const lackWords: Readonly<Record<Lack, readonly [title: Said, remedy: Said]>> = {
-  knownFiles: [
-    said('A file is not understood', '扱えないファイルがあります'),
-    said(
-      'The marked file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others.',
-      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りを検証します。',
-    ),
-  ],
-  evidence: [
-    said('Nothing to verify yet', '検証するものがまだありません'),
-    said(
-      'Give a receipt or a bracket, and the genesis of the TAA that issued it.',
-      '受領証またはブラケットと、それを発行した TAA のジェネシスを指定してください。',
-    ),
-  ],
-  genesis: [
-    said('The genesis is missing', 'ジェネシスがありません'),
-    said(
-      'Add the genesis of the TAA. It names the keys, and all trust starts from it.',
-      'TAA のジェネシスを追加してください。鍵が記載された、信頼の起点となるファイルです。',
-    ),
-  ],
-  moment: [
-    said('Which moment?', '時点を指定してください'),
-    said(
-      'A bracket, or several receipts, answer for a moment. Add the time-stamp token, or type the moment.',
-      'ブラケットや複数の受領証は、ある時点について回答します。タイムスタンプトークンを追加するか、時点を入力してください。',
-    ),
-  ],
-  oneQuestion: [
-    said('A token or a moment, not both', 'トークンと時点は、どちらか一方です'),
-    said(
-      'A token says itself when it was made. Remove it, or clear the moment.',
-      'トークンには作成時刻が含まれています。トークンを外すか、時点の入力を消してください。',
-    ),
-  ],
-  oneOfEach: [
-    said('Too many files', 'ファイルが多すぎます'),
-    said(
-      'Give one genesis, at most one certificate and one token; and a status with the genesis alone.',
-      'ジェネシス、時刻差証明書、トークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
-    ),
-  ],
-  readableMoment: [
-    said('The moment is not understood', '時点を解釈できません'),
-    said(
-      'Write a date that exists, the year first: 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
-      '実在する日時を、2026-11-24 21:00:00 JST のように年から書いてください。タイムゾーンを省くと UTC とみなします。',
-    ),
-  ],
-  readableHash: [
-    said('The hash is not understood', 'ハッシュを解釈できません'),
-    said(
-      'It has 64 characters: digits, and letters from a to f.',
-      'ハッシュは、数字と a〜f からなる 64 文字です。',
-    ),
-  ],
-};
+export type Refusal = QuestionRefusal | { readonly codes: readonly RefusalCode[]; readonly message: string };
+
+/** One or more whole sentences. */
+export const refusalReason = (refusal: Refusal): Said =>
+  'messageJa' in refusal
+    ? said(`${refusal.message}.`, `${refusal.messageJa}。`)
+    : joined(...new Set(refusal.codes.map((code) => refusalWords[code])));
 
 const malformed = said(
-  'The certificate is damaged, or not in a form that this page knows.',
-  '時刻差証明書が破損しているか、このページの知らない形式です。',
+  'The certificate is damaged, or not in a form that this verifier knows.',
+  '時刻差証明書が破損しているか、この検証ツールの知らない形式です。',
 );
 const signer = said(
   'The key that signed is not one that this TAA had certified for it at that time.',
@@ -92,7 +36,7 @@ const mixed = said(
   'ファイルの組み合わせが正しくありません。同じ機器のものに限られ、ブラケットは作成時のままである必要があります。',
 );
 
-export const refusalWords: Readonly<Record<RefusalCode, Said>> = {
+const refusalWords: Readonly<Record<RefusalCode, Said>> = {
   CMS_MALFORMED: malformed,
   STATEMENT_MALFORMED: malformed,
   STATEMENT_VERSION: malformed,
@@ -175,9 +119,21 @@ export const refusalWords: Readonly<Record<RefusalCode, Said>> = {
   OTHER_DEVICE: mixed,
   NOT_ONE_CHECKPOINT: mixed,
   OTHER_RECORDS: mixed,
-  TOKEN_UNREADABLE: said(
-    'The time-stamp token is altered, or signed in a way that is not judged here (SHA-1, RSASSA-PSS).',
-    'タイムスタンプトークンが改変されているか、判定の対象外の方式（SHA-1、RSASSA-PSS）で署名されています。',
+  SEQUENCE_GAP: said(
+    'The numbers of the audits jump, although the cluster was not recovered between them.',
+    'クラスタの復旧がないにもかかわらず、監査番号が飛んでいます。',
+  ),
+  DOUBTS_UNREADABLE: said(
+    'The doubts file is damaged, or of a newer version.',
+    '疑義ファイルが破損しているか、新しい版の形式です。',
+  ),
+  DOUBTS_ALTERED: said(
+    'The doubts file does not list what the TAA recorded.',
+    '疑義ファイルの内容が、TAA の記録と一致しません。',
+  ),
+  DOUBTS_OF_ANOTHER_DEVICE: said(
+    'The doubts file is of another device than the evidence.',
+    '疑義ファイルは、証拠とは別の機器のものです。',
   ),
   GENESIS_MALFORMED: genesis,
   GENESIS_INCONSISTENT: genesis,

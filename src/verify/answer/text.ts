@@ -1,9 +1,10 @@
-/** What a page says, before it is drawn. Every string is text, never markup. */
+/** What terminal, console and verify.html say, before it is drawn. Every string is text, never markup. */
 
-import { formatNs } from '../time/length-text.js';
-import { builtinLeapTable, taiMinusUtcAt } from '../time/leap-table.js';
-import type { TaiNs } from '../time/types.js';
-import { formatJstOf, formatUtcOf } from '../time/utc-label.js';
+import { safeText } from '../../base/safe-text.js';
+import { formatNs } from '../../time/length-text.js';
+import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
+import { formatJst, formatUtc } from '../../time/utc-label.js';
 
 export type Language = 'en' | 'ja';
 
@@ -22,6 +23,8 @@ export const joined = (...parts: readonly (Said | null)[]): Said => {
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
 
 export interface Line {
+  /** Its name in the output of taactl, which is shorter than `label`. */
+  readonly field?: string;
   readonly label: Said;
   readonly text: Said;
   readonly tone?: Tone;
@@ -34,7 +37,7 @@ export interface Section {
   readonly lines: readonly Line[];
 }
 
-export interface Answer {
+export interface Presentation {
   readonly tone: Tone;
   readonly title: Said;
   readonly lead: Said;
@@ -42,18 +45,20 @@ export interface Answer {
 }
 
 /** Somebody else's words within a sentence: they cannot turn around what follows them. */
-export const isolated = (text: string): string =>
-  `\u2068${text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, '\ufffd')}\u2069`;
+export const isolated = (text: string): string => `\u2068${safeText(text)}\u2069`;
 
 export const length = (ns: bigint, sign = false): string =>
   formatNs(ns, sign).replace('us', 'µs').replace(' ', '\u00a0');
 
 /** In English UTC, in Japanese the time of Japan; with the decimals that it has. */
-export function instant(best: TaiNs, taiMinusUtc = taiMinusUtcAt(best, builtinLeapTable)): Said {
+export function instant(time: TaiNs, leapTable: LeapTable = builtinLeapTable): Said {
   const short = (label: string): string => label.replace('T', ' ').replace(/\.?0*(Z|\+09:00)$/, '');
-  const at = { best, taiMinusUtc };
-  return said(`${short(formatUtcOf(at))} UTC`, `${short(formatJstOf(at))}（日本時間）`);
+  return said(`${short(formatUtc(time, leapTable))} UTC`, `${short(formatJst(time, leapTable))}（日本時間）`);
 }
+
+/** Rounded down, for the dates of reports and files. */
+export const wholeSecond = (time: TaiNs, leapTable: LeapTable): Said =>
+  instant(taiNs(time - (time % NS_PER_S)), leapTable);
 
 export const ofLaboratory = said(
   'This comes from a laboratory, and proves no traceability to UTC(NICT).',

@@ -1,0 +1,40 @@
+/** The questions of the page of evidence. The words of an answer come from the server, which has them from src/verify/answer. */
+
+import { fileRoute, route } from '../api.js';
+import type { Device } from '../devices.js';
+import type { InBoth } from '../language.js';
+import type { Tone } from '../parts.js';
+
+/** `at` as a person writes a time. */
+export type Moment = { readonly device: string; readonly at: string };
+
+export interface Evidence {
+  readonly name: string;
+  readonly moment: string;
+  readonly laboratory: boolean;
+  readonly isOwnGenesis: boolean;
+  /** As in the JSON of taactl cert verify. */
+  readonly answer: string;
+  readonly tone: Tone;
+  readonly title: InBoth<string>;
+  readonly scope: InBoth<string> | null;
+  readonly lines: readonly {
+    readonly label: InBoth<string>;
+    readonly text: InBoth<string>;
+    readonly tone: Tone;
+  }[];
+  readonly hasDoubtsFile: boolean;
+  readonly before: EvidentAudit | null;
+  readonly after: EvidentAudit | null;
+}
+
+export interface EvidentAudit {
+  readonly sequence: number;
+  readonly label: string;
+  readonly node: string;
+  readonly found: Device['found'];
+}
+
+export const evidence = route<Moment, Evidence>('tsas/evidence');
+export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
+export const doubtsFile = fileRoute<Moment>('tsas/doubts-file');

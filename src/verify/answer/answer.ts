@@ -1,0 +1,122 @@
+/** The one answer to a question about a moment or a certificate, from the answers to its parts (docs/formats.md, "The answer"). */
+
+import type { LeapTable } from '../../time/leap-table.js';
+import type { TaiNs } from '../../time/types.js';
+import type { MomentParts } from '../moment.js';
+import type { Findings } from './findings.js';
+
+export type Answer =
+  /** Everything is shown, with doubts dated after the moment. */
+  | 'yes'
+  /** Nothing speaks against it, but something is missing that could. */
+  | 'provisional'
+  /** A doubt applies: a key was stolen, a clock was faulty, or records were lost. */
+  | 'inDoubt'
+  /** The evidence shows the opposite. */
+  | 'no'
+  /** The evidence shows neither. */
+  | 'notShown'
+  /** A signature or a digest is wrong. */
+  | 'altered';
+
+/** Why an answer is provisional. */
+export type Missing =
+  /** The audit after the moment, which would show a failure or a stop since the one before it. */
+  | 'nextAudit'
+  /** An audit two days after the moment, which would show a stop that was recorded late. */
+  | 'settlement'
+  /** A current doubts file. */
+  | 'doubts';
+
+/** What the answers about a moment and about a certificate have in common. */
+export interface Judged {
+  readonly ok: true;
+  readonly answer: Answer;
+  /** True for `yes` and `provisional`. */
+  readonly covered: boolean;
+  /** Empty unless the answer is `provisional`. */
+  readonly missing: readonly Missing[];
+  readonly doubts: Findings;
+  /** The answer says nothing of what became known after this. It is never later than the time-stamps of the cosigners. */
+  readonly knownAt: TaiNs;
+  readonly device: string;
+  /** The built-in list of leap seconds with those that the audits state, to write instants as UTC. */
+  readonly leapTable: LeapTable;
+}
+
+export type PartAnswer = Extract<Answer, 'yes' | 'no' | 'notShown' | 'altered'>;
+
+/** A failure whose record is not given may have come after the moment. */
+const byFailure = (failure: MomentParts['failure']): PartAnswer =>
+  failure?.time == null ? 'notShown' : 'no';
+
+export function clockAnswer({ clock, failure }: MomentParts): PartAnswer {
+  if (clock.vouched) return 'yes';
+  return clock.because === 'AUDIT_FAILED' ? byFailure(failure) : 'notShown';
+}
+
+export function issuingAnswer(parts: MomentParts): PartAnswer {
+  const { issuing, failure } = parts;
+  if (issuing.permitted) return 'yes';
+  if (issuing.because === 'AUDIT_FAILED') return byFailure(failure);
+  if (issuing.because === 'LEASE_ENDED') return isUnbroken(parts) ? 'no' : 'notShown';
+  return issuing.because === 'RESTRICTED' ? 'no' : 'notShown';
+}
+
+/** Whether the numbers of the audits show that none is left out which could have given a new lease. */
+function isUnbroken({ inForce, before, after }: MomentParts): boolean {
+  if (inForce === null || after === null) return false;
+  const numbers = new Set([inForce, before ?? inForce, after].map(({ statement }) => statement.sequence));
+  return numbers.size === after.statement.sequence - inForce.statement.sequence + 1;
+}
+
+export function signerAnswer({ signer }: MomentParts): PartAnswer {
+  if (signer === null || signer.registered) return 'yes';
+  if (signer.because === 'SIGNATURE_WRONG') return 'altered';
+  return signer.because === 'ANOTHER_SIGNER' || signer.because === 'UNIT_NOT_VALID' ? 'no' : 'notShown';
+}
+
+/**
+ * @param missing what the evidence lacks for a final yes, apart from the doubts
+ * @param signedAt when the checkpoint of the evidence was cosigned
+ */
+export function conclude(
+  parts: readonly PartAnswer[],
+  missing: readonly Missing[],
+  doubts: Findings,
+  signedAt: TaiNs,
+): Pick<Judged, 'answer' | 'covered' | 'missing' | 'doubts' | 'knownAt'> {
+  const lacking = doubts.state === 'current' ? missing : [...missing, 'doubts' as const];
+  const answer = worstOf(parts, doubts) ?? (lacking.length === 0 ? 'yes' : 'provisional');
+  const covered = answer === 'yes' || answer === 'provisional';
+  const asOf = doubts.asOf ?? signedAt;
+  // A no rests on the evidence, which may be newer than the doubts.
+  const knownAt = covered || answer === 'inDoubt' || asOf > signedAt ? asOf : signedAt;
+  return { answer, covered, missing: covered ? lacking : [], doubts, knownAt };
+}
+
+function worstOf(parts: readonly PartAnswer[], { standing }: Findings): Answer | null {
+  if (parts.includes('altered')) return 'altered';
+  // A stolen key cannot turn a no into a yes. Lost records can: they may have held the audit or the release that is missing.
+  if (standing.some(({ cause }) => cause === 'recovery')) return 'inDoubt';
+  if (parts.includes('no')) return 'no';
+  if (standing.length > 0) return 'inDoubt';
+  return parts.includes('notShown') ? 'notShown' : null;
+}
+
+const alterations: readonly string[] = [
+  'SIGNATURE_WRONG',
+  'CHECKPOINT_FORGED',
+  'NOT_IN_LOG',
+  'DOUBTS_ALTERED',
+  'TOKEN_ALTERED',
+];
+
+/**
+ * The answer that a refusal amounts to. Null: the evidence does not verify although no signature or digest in it is wrong, for
+ * example because it is of another cluster. That is not an answer about the moment.
+ */
+export function answerOfRefusal(codes: readonly string[]): 'altered' | 'notShown' | null {
+  if (codes.some((code) => alterations.includes(code))) return 'altered';
+  return codes.every((code) => code.startsWith('TOKEN_') || code === 'NO_SUCH_SECOND') ? 'notShown' : null;
+}

@@ -1,0 +1,38 @@
+/** Answers whether one verified certificate can still be relied on. */
+
+import type { SignatureVerifier } from '../../base/crypto.js';
+import type { BundleTrust, VerifiedBundle } from '../certificate-bundle.js';
+import type { DoubtsRefusal } from '../doubts/file.js';
+import { signedAtOf } from '../moment-evidence.js';
+import { conclude, type Judged } from './answer.js';
+import { findingsOfCertificate, newestDoubts, type OtherDeviceRefusal } from './findings.js';
+import { leapTableOf } from './leap-seconds.js';
+
+export interface JudgedCertificate extends Judged {
+  readonly audit: VerifiedBundle;
+}
+
+/**
+ * @param audit as returned by `verifyCertificateBundle`, which does not know what was found after the receipt was made
+ * @param doubtsFiles of the same device; the newest one counts. Without one the answer is provisional at best
+ * @returns the answer, or why a doubts file does not hold; never throws, whatever the bytes
+ */
+export function judgeCertificate(
+  audit: VerifiedBundle,
+  doubtsFiles: readonly Uint8Array[],
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): JudgedCertificate | DoubtsRefusal | OtherDeviceRefusal {
+  const { statement, recoveries, lines } = audit;
+  const { device } = statement.audited;
+  const file = newestDoubts(doubtsFiles, device, trust, verifier);
+  if (file?.ok === false) return file;
+  const doubts = findingsOfCertificate(file, statement, recoveries.length);
+  return {
+    ok: true,
+    ...conclude([statement.verdict === 'pass' ? 'yes' : 'no'], [], doubts, signedAtOf(lines)),
+    device,
+    leapTable: leapTableOf([statement]),
+    audit,
+  };
+}

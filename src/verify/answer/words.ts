@@ -1,0 +1,161 @@
+/** The words and the colour of an answer. Terminal, console and verify.html all show these, in English or Japanese. */
+
+import type { JudgedMoment } from '../moment.js';
+import type { LeapTable } from '../../time/leap-table.js';
+import { taiNs } from '../../time/types.js';
+import type { Findings } from './findings.js';
+import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
+import type { JudgedCertificate } from './certificate.js';
+import { doubtLines, doubtReason, missingLines, missingNames } from './doubt-words.js';
+import { partsOf, type Part } from './part-words.js';
+import { refusalReason, type Refusal } from './refusal-words.js';
+import {
+  instant,
+  isolated,
+  joined,
+  said,
+  same,
+  wholeSecond,
+  type Line,
+  type Said,
+  type Tone,
+} from './text.js';
+import { tsaNameIn } from './tsa-name.js';
+
+export interface AnswerWords {
+  /** `good` is green, `doubt` amber and `bad` red. */
+  readonly tone: Exclude<Tone, 'plain'>;
+  /** The answer with its reason. */
+  readonly title: Said;
+  /** The TSA and "as known on DATE"; null for a refusal. It follows `title` in the first line. */
+  readonly scope: Said | null;
+  readonly lines: readonly Line[];
+}
+
+const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Said]>> = {
+  yes: ['good', said('Yes', 'はい')],
+  provisional: ['doubt', said('Provisional', '暫定')],
+  inDoubt: ['bad', said('In doubt', '疑義あり')],
+  no: ['bad', said('No', 'いいえ')],
+  notShown: ['doubt', said('Not shown', '確認できません')],
+  altered: ['bad', said('Altered', '改変あり')],
+};
+
+const headed = (word: Said, { en, ja }: Said): Said => said(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
+
+/** @param name of the TSA, where the caller knows it from the register */
+export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
+  const { answer, moment, signer, leapTable } = judged;
+  const parts = partsOf(judged);
+  const covered = said(
+    'the clock was vouched for, and the TSA was permitted to issue',
+    '時計は保証され、TSA は発行を許可されていました',
+  );
+  // The signer first: what the clock of this TSA did is beside the point if the token is another's.
+  const reason =
+    parts.findLast((part) => part.field === 'signer' && part.answer === answer) ??
+    parts.find((part) => part.answer === answer);
+  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
+  const when =
+    from.en === to.en ? to : said(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  return describe(judged, judged.covered ? covered : (reason?.reason ?? covered), name ?? tsaNameIn(judged), [
+    { field: 'moment', label: said('Moment', '時点'), text: when },
+    ...parts.map((part) => lineOf(part, judged)),
+    ...(signer === null ? [] : [notChecked]),
+  ]);
+}
+
+export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
+  const { sequence, verdict, audited } = judged.audit.statement;
+  const outcome = {
+    pass: said('was passed', '合格'),
+    fail: said('failed', '不合格'),
+    inconclusive: said('decided nothing', '判定不能'),
+  }[verdict];
+  const reason = said(
+    `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
+    `時刻差証明書は真正で、監査 ${sequence} は${outcome.ja}です`,
+  );
+  return describe(judged, reason, name ?? audited.distinguishedName, []);
+}
+
+export function describeRefusal(refusal: Refusal): AnswerWords {
+  const answer = answerOfRefusal(refusal.codes);
+  const [tone, word] =
+    answer === null ? (['bad', said('Not verified', '検証できません')] as const) : answers[answer];
+  const { en, ja } = refusalReason(refusal);
+  const title = said(`${word.en}: ${en.charAt(0).toLowerCase()}${en.slice(1)}`, `${word.ja}：${ja}`);
+  return { tone, title, scope: null, lines: [] };
+}
+
+/**
+ * For a certificate that was not verified: a doubt is told as everywhere else, but the absence of one is no yes.
+ * @returns a headline only if a doubt applies
+ */
+export function describeFindings(
+  doubts: Findings,
+  device: string,
+  name: string,
+  leapTable: LeapTable,
+): { readonly headline: AnswerWords | null; readonly lines: readonly Line[] } {
+  const judged: Judged = {
+    ok: true,
+    ...conclude([], [], doubts, doubts.asOf ?? taiNs(0n)),
+    device,
+    leapTable,
+  };
+  const words = describe(judged, same(''), name, []);
+  return { headline: judged.answer === 'inDoubt' ? words : null, lines: words.lines };
+}
+
+/** @param reason unless a doubt applies */
+function describe(judged: Judged, reason: Said, name: string | null, lines: readonly Line[]): AnswerWords {
+  const { answer, device, doubts, missing, knownAt, leapTable } = judged;
+  const [tone, word] = answers[answer];
+  const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
+  const title = doubt
+    ? doubtReason(doubt, leapTable)
+    : missing.length > 0
+      ? butMissing(reason, judged)
+      : reason;
+  const tsa = name === null ? isolated(device) : `${isolated(name)} (${isolated(device)})`;
+  const date = wholeSecond(knownAt, leapTable);
+  return {
+    tone,
+    title: headed(word, title),
+    scope: said(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
+    lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
+  };
+}
+
+function butMissing(reason: Said, { missing }: Judged): Said {
+  const names = missing.map((one) => missingNames[one]);
+  const en = names.map((name) => name.en);
+  const list = en.length > 1 ? `${en.slice(0, -1).join(', ')} and ${en.at(-1)} are` : `${en.join()} is`;
+  return said(
+    `${reason.en}, but ${list} missing`,
+    `${reason.ja}が、${names.map((name) => name.ja).join('、')}が不足しています`,
+  );
+}
+
+/** A part is green only if nothing that is known or missing could overturn it. */
+function lineOf({ answer, reason, remark, ...line }: Part, { doubts, missing, issuing }: JudgedMoment): Line {
+  const isOpen =
+    line.field === 'issuing'
+      ? issuing.permitted && !issuing.settled
+      : line.field === 'clock' && missing.includes('nextAudit');
+  const [tone, word] =
+    answer === 'yes' && doubts.standing.length > 0
+      ? (['doubt', said('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
+      : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
+  return { ...line, tone, text: joined(headed(word, reason), remark ?? null) };
+}
+
+const notChecked: Line = {
+  field: 'not checked',
+  label: said('Not checked here', '確認の対象外'),
+  text: said(
+    'Which document the token is for, and whether the certificate of the TSA was revoked. A verifier of time-stamps does that.',
+    'トークンがどの文書に対するものか、TSA の証明書が失効していないかは確認しません。タイムスタンプの検証ツールをお使いください。',
+  ),
+};
