@@ -91,6 +91,10 @@ notices:
   # Your name on the monthly reports; without it, that of the cluster.
   issuer: Example TAA
   # "tls" is starttls, implicit or none. The file of the account has two lines, name and password; without one, none is used.
+  # "taactl notice test" tries these settings from every node. docs/service.md explains them, and these others:
+  #   ca: FILE         a private CA of the mail server, trusted beside the public ones
+  #   greeting: NAME   the name after EHLO; by default the host's name, or the sender's domain if that has no dot
+  #   oauth2: { tokenUrl: URL, clientId: ID, clientSecretFile: FILE, scope: SCOPE, user: MAILBOX }   in place of accountFile
   smtp:
     {
       server: mail.example.jp:587,
@@ -98,6 +102,8 @@ notices:
       accountFile: smtp.account,
       sender: Example TAA <taa@example.jp>,
     }
+  # Webhooks use the proxy in the variable HTTPS_PROXY, except for hosts in NO_PROXY. For a private CA of a subscriber's server, or of
+  # a proxy that inspects TLS, add "webhook: { ca: FILE }".
   # Who is told when an entry of the register is due, by the registered name of its person responsible; without a name, for all others.
   staff: [{ name: facilities, email: facilities@example.jp }, { email: office@example.jp }]
 

@@ -2,15 +2,17 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import { noticeKinds } from '../../src/authority/notice-kinds.js';
-import { languages } from '../../src/authority/subscriber-details.js';
+import { contactFault, languages } from '../../src/authority/subscriber-details.js';
 import { fileKinds, readNamedText } from '../../src/files/named-file.js';
 import { parseTemplate, TemplateError } from '../../src/notices/template.js';
 import { variablesOf } from '../../src/notices/variables.js';
 import { builtinText } from '../../src/notices/index.js';
+import { emailOf } from './commands/notice/addresses.js';
+import { mailTestRows, mailTestText } from './commands/notice/mail-test.js';
 import { parseInstant } from './durations.js';
 import { command, group, optional, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
-import { usageError } from './outcome.js';
+import { exitCodes, usageError } from './outcome.js';
 import { print, wholeNumber, withConnection } from './settings.js';
 import { renderTable } from './table.js';
 
@@ -121,6 +123,32 @@ const send = command(
   },
 );
 
+// ---- test ----------------------------------------------------------------------------------------------------------
+
+/** A node gives up after 60 s. */
+const TEST_DEADLINE_MS = 70_000;
+
+const test = command(
+  'test',
+  'send a test e-mail from every node, through its mail server',
+  (sub) =>
+    sub.option('to', optional('recipient; one outside your domain also tests relaying. Default: the sender')),
+  async (flags, session) => {
+    const to = flags.to === undefined ? '' : emailOf(flags.to);
+    const fault = flags.to === undefined ? null : contactFault({ way: 'email', address: to }, false);
+    if (fault !== null) throw usageError(`--to: ${JSON.stringify(flags.to)} ${fault}`);
+    await withConnection(flags, session, async ({ connection }) => {
+      const { value: status } = await connection.call('GetStatus', {});
+      const answers = await connection.callAll('TestMail', { to }, TEST_DEADLINE_MS);
+      const nodes = mailTestRows(status.nodes, answers);
+      print(session, flags, { nodes }, () => mailTestText(nodes));
+      if (nodes.some(({ result }) => result === 'failed')) session.exitCode = exitCodes.failed;
+      else if (nodes.some(({ result }) => result === 'not tested'))
+        session.exitCode = exitCodes.notFullyChecked;
+    });
+  },
+);
+
 // ---- texts ---------------------------------------------------------------------------------------------------------
 
 const topic = { choices: noticeKinds, demandOption: true, describe: 'of the notices' } as const;
@@ -174,9 +202,10 @@ function requireTemplate(file: string, read: () => unknown): void {
   }
 }
 
-export const noticeCommands = group('notice', 'what subscribers are told', 'list, show, send, text', [
+export const noticeCommands = group('notice', 'what subscribers are told', 'list, show, send, test, text', [
   list,
   show,
   send,
+  test,
   group('notice text', 'the texts of notices', 'show, set', [showText, setText]),
 ]);

@@ -1,6 +1,5 @@
 /** `taactl subscriber …`: whom the time authority tells what concerns their devices, and how. */
 
-import { domainToASCII } from 'node:url';
 import type { Order } from '../../src/authority/orders/index.js';
 import {
   contactFault,
@@ -13,6 +12,14 @@ import {
 } from '../../src/authority/subscriber-details.js';
 import type { Details } from '../../src/operator/ordering.js';
 import type { Subscriber__Output } from '../../src/wire/gen/taa/v1/Subscriber.js';
+import { emailOf, urlOf } from './commands/notice/addresses.js';
+import {
+  contactStates,
+  contactText,
+  undeliveredFields,
+  undeliveredNotices,
+  waitingText,
+} from './commands/notice/deliveries.js';
 import { command, flag, group, needed, optional, reason, withDryRun } from './options.js';
 import { submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
@@ -20,6 +27,9 @@ import { print, wholeNumber, withConnection, type Connected } from './settings.j
 import { renderFields, renderTable } from './table.js';
 
 const subscriberId = needed('opaque id of the subscriber, as its devices are registered with it');
+
+/** So many notices are looked at to find what has not arrived. */
+const LOOKED_AT = 1_000;
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
@@ -57,6 +67,9 @@ const set = command(
     ];
     requireContacts(contacts);
     const again = flags.again === undefined ? null : wholeNumber('--again', flags.again, 0);
+    const { fontWarning } = await import('../../src/report/rendering/font.js');
+    const unprintable = flags.name === undefined ? null : fontWarning(flags.name);
+    if (unprintable !== null) session.stderr.write(`taactl: ${unprintable}\n`);
     let details: Details | null = null;
     await submitOrder(
       flags,
@@ -81,7 +94,7 @@ const set = command(
           subscriber: flags.subscriber,
           replaces: hash.length === 0 ? null : new Uint8Array(hash),
           details: details === null ? null : details.hash,
-          again,
+          again: again === null ? null : await resendFrom(connected, again, known),
         };
       },
       () => details,
@@ -90,14 +103,26 @@ const set = command(
   },
 );
 
-/** As people type and paste it; a domain of another script as DNS has it. */
-function emailOf(text: string): string {
-  const plain = text.normalize('NFKC').trim();
-  const at = plain.lastIndexOf('@');
-  return at < 0 ? plain : `${plain.slice(0, at)}@${domainToASCII(plain.slice(at + 1))}`;
+/**
+ * The order settles every notice before this leaf, without a record of that. So the leaf must not lie beyond the log, which would silence
+ * the contacts, nor after a notice that still waits. @throws CliError usage
+ */
+async function resendFrom(
+  { connection }: Connected,
+  again: number,
+  known: Subscriber__Output | undefined,
+): Promise<number> {
+  const { logSize } = (await connection.call('GetStatus', {})).value;
+  if (again > Number(logSize))
+    throw usageError(`--again: there is no notice ${again}; use a number from taactl notice list`);
+  const settled = Math.min(again, ...(known?.settledBefore ?? []).map(Number));
+  if (known === undefined || settled === again) return again;
+  const { notices } = (
+    await connection.call('ListNotices', { subscriber: known.subscriber, count: LOOKED_AT })
+  ).value;
+  const isSkipping = notices.some(({ notice }) => Number(notice) >= settled && Number(notice) < again);
+  return isSkipping || notices.length === LOOKED_AT ? settled : again;
 }
-
-const urlOf = (text: string): string => (URL.canParse(text.trim()) ? new URL(text.trim()).href : text);
 
 /** The cluster judges them again, and outside of a laboratory takes only https. */
 function requireContacts(contacts: readonly Contact[]): void {
@@ -159,9 +184,6 @@ async function plainDetails(connected: Connected, hash: Uint8Array) {
   return { name: details?.name ?? null, language: details?.language ?? null, contacts };
 }
 
-/** So many notices are looked at to find what has not arrived. */
-const LOOKED_AT = 1_000;
-
 const show = command(
   'show <subscriber>',
   'contacts of a subscriber, and which notices have not arrived there',
@@ -176,38 +198,28 @@ const show = command(
           `there is no subscriber ${flags.subscriber}; taactl subscriber list shows them`,
         );
       const { subscriber, details, settledBefore, acknowledgedBefore, devices } = found;
-      const { value } = await connected.connection.call('ListNotices', { subscriber, count: LOOKED_AT });
+      const request = { subscriber, count: LOOKED_AT, withDeliveries: true };
+      const { value } = await connected.connection.call('ListNotices', request);
       const owedFrom = (leaf: string | undefined): readonly string[] =>
         value.notices.map(({ notice }) => notice).filter((notice) => BigInt(notice) >= BigInt(leaf ?? 0));
       const plain = await plainDetails(connected, details);
-      const contacts = plain.contacts.map((contact, i) => ({
-        ...contact,
-        waiting: owedFrom(settledBefore[i]),
-      }));
-      const document = {
-        subscriber,
-        ...plain,
-        contacts,
-        devices,
-        notAcknowledged: owedFrom(acknowledgedBefore),
-      };
+      const contacts = contactStates(plain.contacts, (i) => owedFrom(settledBefore[i]), value);
+      const undelivered = undeliveredNotices(value, contacts);
+      const notAcknowledged = owedFrom(acknowledgedBefore);
+      const document = { subscriber, ...plain, contacts, undelivered, devices, notAcknowledged };
       print(session, flags, document, () =>
         renderFields([
           ['subscriber', subscriber],
           ['name', plain.name ?? '-'],
           ['language', plain.language ?? '-'],
-          ...contacts.map(
-            ({ way, address, waiting }) => [way, `${address} (${waitingText(waiting)})`] as const,
-          ),
+          ...contacts.map((contact) => [contact.way, contactText(contact, undelivered)] as const),
+          ...undeliveredFields(document, connected.connection.isOfSubscriber),
           ['devices', devices.join(', ') || '-'],
-          ['by the SDK', waitingText(document.notAcknowledged)],
+          ['by the SDK', waitingText(notAcknowledged)],
         ]),
       );
     }),
 );
-
-const waitingText = (notices: readonly string[]): string =>
-  notices.length === 0 ? 'nothing waits' : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;
 
 export const subscriberCommands = group(
   'subscriber',

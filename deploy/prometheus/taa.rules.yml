@@ -129,6 +129,30 @@ groups:
           summary: 'Orders of {{ $labels.job }} that wait for another signature: {{ $value }}. See taactl approval list.'
           runbook: docs/troubleshooting.md#when-something-is-wrong
 
+      # Every node knows the age, so this also fires if the leader does not even try.
+      - alert: TaaNoticeWaits
+        expr: max by (job) (taa_node_oldest_waiting_notice_age_seconds) > 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A notice of {{ $labels.job }} has not reached a subscriber for {{ $value | humanizeDuration }}. taactl status says why.'
+          runbook: docs/troubleshooting.md#alarms
+      # The node calls this alarm off when the notices leave.
+      - alert: TaaNoticesBlocked
+        expr: taa_node_alarm_age_seconds{code="NOTICES_WAIT"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot send notices until somebody acts. taactl status says why.'
+          runbook: docs/troubleshooting.md#alarms
+      # For a day: a refused notice waits no longer, so no other alert shows it.
+      - alert: TaaNoticeRefused
+        expr: taa_node_alarm_age_seconds{code="NOTICE_REFUSED"} < 86400
+        labels: { severity: warning }
+        annotations:
+          summary: 'A contact of a subscriber has refused a notice. The journal of {{ $labels.instance }} says which one.'
+          runbook: docs/troubleshooting.md#alarms
+
       # One alert, not eighty on the first day.
       - alert: TaaCriteriaNotMet
         expr: max by (job) (taa_compliance_rows{colour="red"}) > 0

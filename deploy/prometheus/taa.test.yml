@@ -7,6 +7,10 @@ tests:
     input_series:
       - { series: 'up{job="taa",instance="tokyo"}', values: '1x120' }
       - { series: 'taa_node_waiting_orders{job="taa",instance="tokyo"}', values: '0x120' }
+      - {
+          series: 'taa_node_oldest_waiting_notice_age_seconds{job="taa",instance="tokyo"}',
+          values: '300x120',
+        }
       - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="red"}', values: '0x120' }
       - { series: 'taa_compliance_rows{job="taa",instance="tokyo",colour="amber"}', values: '1x120' }
       - { series: 'taa_raft_has_leader{job="taa",instance="tokyo"}', values: '1x120' }
@@ -126,6 +130,9 @@ tests:
       - { alertname: TaaCertificateEndsSoon, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOrderWaits, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaNoticeWaits, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaNoticesBlocked, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaNoticeRefused, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCriteriaNotMet, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaEntryDue, eval_time: 2h, exp_alerts: [] }
 
@@ -418,4 +425,49 @@ tests:
               }
             exp_annotations:
               summary: 'Entry 7 of the register (fire-alarm) is red. See taactl register show 7.'
+              runbook: docs/troubleshooting.md#alarms
+
+  - name: the mail account is rejected for two hours, and then one address is refused
+    interval: 1m
+    input_series:
+      - {
+          series: 'taa_node_oldest_waiting_notice_age_seconds{job="taa",instance="tokyo"}',
+          values: '0+60x120 0x30',
+        }
+      - {
+          series: 'taa_node_oldest_waiting_notice_age_seconds{job="taa",instance="osaka"}',
+          values: '0+60x120 0x30',
+        }
+      - {
+          series: 'taa_node_alarm_age_seconds{job="taa",instance="tokyo",code="NOTICES_WAIT"}',
+          values: '0+60x120 stale',
+        }
+      - {
+          series: 'taa_node_alarm_age_seconds{job="taa",instance="tokyo",code="NOTICE_REFUSED"}',
+          values: '_x121 0+60x30',
+        }
+    alert_rule_test:
+      - { eval_time: 1h, alertname: TaaNoticeWaits, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: TaaNoticesBlocked
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICES_WAIT }
+            exp_annotations:
+              summary: tokyo cannot send notices until somebody acts. taactl status says why.
+              runbook: docs/troubleshooting.md#alarms
+      - eval_time: 90m
+        alertname: TaaNoticeWaits
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa }
+            exp_annotations:
+              summary: A notice of taa has not reached a subscriber for 1h 30m 0s. taactl status says why.
+              runbook: docs/troubleshooting.md#alarms
+      - { eval_time: 130m, alertname: TaaNoticeWaits, exp_alerts: [] }
+      - { eval_time: 130m, alertname: TaaNoticesBlocked, exp_alerts: [] }
+      - eval_time: 130m
+        alertname: TaaNoticeRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICE_REFUSED }
+            exp_annotations:
+              summary: A contact of a subscriber has refused a notice. The journal of tokyo says which one.
               runbook: docs/troubleshooting.md#alarms

@@ -9,9 +9,11 @@ import { membershipOfGenesis, survival, votersOf, type Membership } from '../ver
 import { certificateEnds, endWarnings } from './certificate-ends.js';
 import { readConfig, type NodeConfig } from './config.js';
 import { openCredentials } from './credentials.js';
+import { unusableFiles } from './delivery/secrets.js';
 import { operatorMessage } from './failure.js';
 import { readGenesis, requireFits } from './genesis-file.js';
 import { readLeapList } from './leap-list.js';
+import { noticeConfigWarnings } from './notice-config.js';
 import { logAtRest, RecoveryError } from './recover.js';
 
 /** @throws ConfigError and the errors of keys and genesis, each with its remedy */
@@ -32,6 +34,8 @@ export async function checkConfiguration(file: string): Promise<string> {
       : []),
     ...(notice === null ? [] : [notice]),
     ...endWarnings(ends),
+    ...noticeConfigWarnings(config.notices),
+    ...unusableFiles(config.notices),
     survival(membership),
     `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
   ];

@@ -1,20 +1,25 @@
 /**
- * What the log holds for each subscriber beside audits: concerns, reports, their notes, and the time-stamping units that its devices ever had.
+ * What the log holds for each subscriber beside audits: concerns, reports, their notes, the time-stamping units that its devices ever had,
+ * and which notices have reached it.
  * Replicated state forgets the older ones, and to search ten years takes long. So the history is searched once, when somebody first asks,
  * and from then on only for what is new.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap } from '../base/cbor.js';
+import { CborReader } from '../base/cbor-reader.js';
 import type { Concern } from '../history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '../history/concerns/concern-log.js';
+import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '../history/deliveries.js';
 import type { ConfirmedReport, HistoryDoor, HoldingsDoor, LogDoor } from '../rpc/doors.js';
 import { SEARCHED } from '../rpc/own-evidence.js';
 import { recordOf } from '../verify/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '../verify/report-receipt.js';
 import { RpcError } from '../wire/rpc-error.js';
 
-const types = [...new Set(['report', 'reportConfirmed', 'reportNote', 'units', ...concernRecordTypes])];
+const types = [
+  ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
+];
 const POSITIONS = 10_000;
 /** How long a question waits for the search, which goes on without it. */
 const PATIENCE_MS = 3_000;
@@ -30,6 +35,7 @@ export class Holdings implements HoldingsDoor {
   /** By device. */
   readonly #units = new Map<string, Uint8Array[]>();
   readonly #concerns = new ConcernLog('all');
+  readonly #deliveries = new Deliveries();
   /** Leaves before this one are taken in. */
   #read = 0;
   #searching: Promise<void> | null = null;
@@ -69,6 +75,11 @@ export class Holdings implements HoldingsDoor {
     ];
   }
 
+  async deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries> {
+    await this.#current();
+    return this.#deliveries.of(subscriber, details);
+  }
+
   /** @throws RpcError CATCHING_UP */
   async #current(): Promise<void> {
     const size = this.#log.size();
@@ -76,7 +87,10 @@ export class Holdings implements HoldingsDoor {
     while (this.#read < size) {
       this.#searching ??= this.#search(size).finally(() => (this.#searching = null));
       if ((await Promise.race([this.#searching, late])) === 'late')
-        throw new RpcError('CATCHING_UP', 'this node is still looking for the reports in its log');
+        throw new RpcError(
+          'CATCHING_UP',
+          'this node is still looking for the reports and deliveries in its log',
+        );
     }
   }
 
@@ -124,6 +138,9 @@ export class Holdings implements HoldingsDoor {
       this.#unconfirmed.set(leaf, { ...report, leaf, document });
     this.#confirm(leaf, record);
     this.#concerns.add(leaf, record);
+    if (type === 'noticesSent')
+      for (const result of new CborReader(record, `leaf ${leaf}`).maps('results', readDeliveryResult))
+        this.#deliveries.take(result);
     if (!(details instanceof Uint8Array)) return;
     if (type === 'units') add(this.#units, record.get('device'), details);
     if (type === 'reportNote') add(this.#notes, record.get('subscriber'), details);

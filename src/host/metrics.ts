@@ -45,6 +45,8 @@ export interface MetricsSnapshot {
   readonly pending: number;
   readonly devices: DeviceCounts;
   readonly waitingOrders: number;
+  /** Age of the oldest notice that is still owed to a contact; 0 if none is. */
+  readonly oldestWaitingNoticeNs: bigint;
   readonly outcomes: NodeCore['outcomeCounts'];
   readonly sessions: number;
   readonly arrivals: ArrivalCounts;
@@ -166,6 +168,10 @@ const pulled: Pulled<MetricsSnapshot> = {
     ({ devices: { oldestCertificate: age } }) => (age === null ? [] : [[{}, seconds(age)]]),
   ],
   taa_node_waiting_orders: ['Orders that wait for more signatures.', ({ waitingOrders }) => waitingOrders],
+  taa_node_oldest_waiting_notice_age_seconds: [
+    'Age of the oldest notice that has not been sent to an e-mail address or webhook of a subscriber yet; 0 if none waits.',
+    ({ oldestWaitingNoticeNs }) => seconds(oldestWaitingNoticeNs),
+  ],
   ...complianceMetrics,
   taa_rpc_sessions: ['Open client sessions on this node.', ({ sessions }) => sessions],
   taa_rpc_arriving_sessions: [

@@ -15,7 +15,7 @@ import { parseIdentity } from '../verify/identity.js';
 import type { ProvenLeaf } from '../verify/receipt.js';
 import { encodeReportReceipt } from '../verify/report-receipt.js';
 import { decodeUnits } from '../verify/units.js';
-import type { Attachment } from './delivery/dispatcher.js';
+import type { Attachment } from './delivery/transport.js';
 import { ReportRenderer } from './report-renderer.js';
 import type { NamesWanted } from './report-worker.js';
 

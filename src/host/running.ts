@@ -26,7 +26,7 @@ import { coreSnapshot } from './metrics.js';
 import { MonthlyReports } from './monthly-reports.js';
 import { NodeHistory } from './node-history.js';
 import { reportDaily } from './node-report.js';
-import { deliverNotices } from './delivery/index.js';
+import { deliverNotices, oldestWaitingAge } from './delivery/index.js';
 import { PracticeWatch } from './practice-watch.js';
 import { ServingWatch } from './serving-watch.js';
 import { StaffMail } from './delivery/staff-mail.js';
@@ -142,6 +142,7 @@ async function serve(
       alarmAges: alarms.ages,
       space: disk.space,
       devices: countDevices(core.authority, now),
+      oldestWaitingNoticeNs: oldestWaitingAge(core.authority, now),
       clock: {
         reading,
         status: served.clockStatus,

@@ -23,6 +23,7 @@ import { suspicions } from '../node/participant-watch.js';
 import type { CommandResult } from '../node/proposals.js';
 import { endWarnings, type CertificateEnd } from './certificate-ends.js';
 import { clockStatus } from './clock-status.js';
+import type { Delivery } from './delivery/index.js';
 import { lastResultsOf } from './device-counts.js';
 import type { DiskWatch } from './disk-space.js';
 import { Holdings } from './holdings.js';
@@ -48,7 +49,7 @@ export interface ServedNodeOptions {
   readonly administrationOf: (peer: string) => string | null;
   /** What an operator should know of this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[] };
-  readonly notices: { readonly warnings: readonly string[] };
+  readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
   readonly serving: Pick<ServingWatch, 'impairment'>;
   readonly history: HistoryDoor;
 }
@@ -221,6 +222,7 @@ export class ServedNode {
       people: () => core.authority.people(),
       waitingOrders: () => core.authority.waitingOrders(),
       ...noticesOf(core),
+      testMail: (to) => this.#options.notices.testMail(to),
       interruptions: () => core.authority.interruptions(),
       clock: () => this.#clockMessage(),
       genesis: () => this.#options.genesisFile,

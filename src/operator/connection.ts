@@ -59,7 +59,7 @@ type Unary<M extends Method> = (
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
 ) => ClientUnaryCall;
 
-const changing: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership'];
+const changing: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership', 'TestMail'];
 
 interface Node {
   readonly endpoint: Endpoint;

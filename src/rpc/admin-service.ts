@@ -21,10 +21,12 @@ import type { Client } from '../wire/gen/taa/v1/Client.js';
 import type { GetPolicyResponse } from '../wire/gen/taa/v1/GetPolicyResponse.js';
 import type { WaitingOrder } from '../wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeDoors, SubscriberView } from './doors.js';
+import { contactFault } from '../authority/subscriber-details.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { entryPage } from './entry-page.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
+import { deliveriesTo } from './services/deliveries.js';
 import { trendAsked } from './trend.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
@@ -38,7 +40,7 @@ const commandLimits = {
 /** The largest part of a document that is taken at once. Unit: bytes. */
 const MAX_PIECE = 1 << 20;
 
-export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guard: Guard) {
+export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register' | 'holdings'>, guard: Guard) {
   const { admin, register } = doors;
   return unary<AdminServiceDefinition>(guard, {
     GetStatus: () => admin.status(),
@@ -98,7 +100,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
 
     ListSubscribers: () => ({ subscribers: admin.subscribers().map(subscriberToProto) }),
 
-    ListNotices: (request) => {
+    ListNotices: async (request) => {
       const subscriber = textOf('subscriber', request.subscriber, 64);
       const count = Math.min(1_000, Math.max(1, request.count));
       return {
@@ -107,6 +109,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
           subscribers: [...(each.subscribers ?? [])],
           timeTaiNs: String(noticeTime(each)),
         })),
+        ...(request.withDeliveries && subscriber !== '' && (await deliveriesTo(doors, subscriber))),
       };
     },
 
@@ -119,6 +122,14 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register'>, guar
       );
       return { topic, subject, text, values };
     },
+
+    TestMail: (request) => {
+      const address = textOf('to', request.to, 256);
+      const fault = address === '' ? null : contactFault({ way: 'email', address }, false);
+      if (fault !== null) throw new RpcError('MALFORMED_MESSAGE', `to ${fault}`);
+      return admin.testMail(address === '' ? null : address);
+    },
+
     ListInterruptions: () => ({ interruptions: admin.interruptions().map(interruptionToProto) }),
 
     GetClock: () => admin.clock(),

@@ -20,6 +20,8 @@ import type { RecordedReport } from '../verify/report-receipt.js';
 import type { ClockReading } from '../time/types.js';
 import type { Complete } from '../wire/complete.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
+import type { SubscriberDeliveries } from '../history/deliveries.js';
+import type { TestMailResponse__Output } from '../wire/gen/taa/v1/TestMailResponse.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
@@ -107,10 +109,13 @@ export interface HoldingsDoor {
   concerns(subscriber: string): Promise<readonly Concern[]>;
   /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */
   bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
+  /** @param details hexadecimal hash of the subscriber's present details */
+  deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries>;
 }
 
 /** The answers of AdminService that the host composes: what has a value there has a field in proto/, and no other name. */
 export type StatusMessage = Complete<GetStatusResponse__Output>;
+export type MailTestResult = TestMailResponse__Output;
 export type ClockMessage = Complete<GetClockResponse__Output>;
 
 export interface ClientView {
@@ -152,6 +157,8 @@ export interface AdminDoor {
   notices(subscriber: string | null, count: number): ReturnType<Authority['notices']>;
   /** As this subscriber reads it; null: in English. Rejects with an RpcError NOT_FOUND. */
   notice(leaf: number, subscriber: string | null): Promise<Letter>;
+  /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
+  testMail(to: string | null): Promise<MailTestResult>;
   interruptions(): ReturnType<Authority['interruptions']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;

@@ -21,6 +21,7 @@ import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
 import { checkpointAsked } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
+import { deliveriesTo } from './services/deliveries.js';
 import type { Turns } from './turns.js';
 
 export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns) {
@@ -54,7 +55,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
         .map(subscriberToProto),
     })),
 
-    ListNotices: inTurn((request, asker) => {
+    ListNotices: inTurn(async (request, asker) => {
       requireSelf(request.subscriber, asker);
       const notices = admin.notices(asker.subscriber, Math.min(1_000, Math.max(1, request.count)));
       return {
@@ -63,6 +64,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
           subscribers: each.subscribers === null ? [] : [asker.subscriber],
           timeTaiNs: String(noticeTime(each)),
         })),
+        ...(request.withDeliveries && (await deliveriesTo(doors, asker.subscriber))),
       };
     }),
 

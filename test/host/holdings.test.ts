@@ -1,4 +1,5 @@
 import test from 'ava';
+import { hexOf } from '../../src/base/bytes.js';
 import { encode, type CborObject } from '../../src/base/cbor.js';
 import { Holdings } from '../../src/host/holdings.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
@@ -43,6 +44,32 @@ test('reports are held once they are confirmed, and no record is read twice', as
   record({ type: 'notice', kind: 'reportMade', about: record(report(3)) });
   t.deepEqual((await held()).at(-1), [3, 'n1'], 'of a cluster with one node');
   t.deepEqual(await holdings.reports('s-2'), []);
+});
+
+test('a refused notice counts as undelivered until a contact has it, whatever the contacts are by then', async (t) => {
+  const { record, holdings } = logOf();
+  const sent = (details: number, contact: number, notice: number, outcome: string) =>
+    record({
+      type: 'noticesSent',
+      results: [{ subscriber: 's-1', details: hash(details), contact, notice, outcome, reply: '' }],
+    });
+  const state = async (details: number) => {
+    const { latest, undelivered } = await holdings.deliveries('s-1', hexOf(hash(details)));
+    return [latest, undelivered].map((results) =>
+      results.map(({ notice, outcome }) => `${notice} ${outcome}`),
+    );
+  };
+  sent(1, 0, 5, 'delivered');
+  sent(1, 1, 5, 'refused');
+  sent(1, 1, 7, 'refused');
+  t.deepEqual(await state(1), [['5 delivered', '7 refused'], ['7 refused']]);
+  t.deepEqual(await state(2), [[], ['7 refused']]);
+  sent(2, 0, 7, 'deferred');
+  t.deepEqual(await state(2), [['7 deferred'], ['7 refused']]);
+  sent(2, 0, 7, 'delivered');
+  sent(2, 0, 9, 'lapsed');
+  t.deepEqual(await state(2), [['9 lapsed'], ['9 lapsed']]);
+  t.deepEqual(await holdings.deliveries('s-2', ''), { latest: [], undelivered: [] });
 });
 
 test('a subscriber holds the notes for it and for all, and a search that failed goes on where it was', async (t) => {

@@ -28,7 +28,7 @@ export function doorsOf({ core }: SmallNode): NodeDoors {
     peers: { warnings: [] },
     administrationOf: () => null,
     clocks: { warnings: [] },
-    notices: { warnings: [] },
+    notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
     serving: { impairment: null },
     history: fakeHistory([]),
   });

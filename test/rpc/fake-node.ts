@@ -123,6 +123,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         reports: () => Promise.resolve([]),
         concerns: () => Promise.resolve([]),
         bodies: () => Promise.resolve([]),
+        deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),
       },
       register: {
         entries: () => Promise.resolve([]),
@@ -207,6 +208,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         waitingOrders: () => [],
         subscribers: () => [],
         notices: () => [],
+        testMail: () => Promise.reject(new Error('no mail in this test')),
         notice: () => Promise.reject(new RpcError('NOT_FOUND', 'nobody was told anything')),
         interruptions: () => [],
         checkOrder: () => ({ refusal: null, needsApproval: false }),

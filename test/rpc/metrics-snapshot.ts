@@ -38,6 +38,7 @@ export const snapshot: MetricsSnapshot = {
   alarmAges: { MEMBER_SUSPECT: 90 },
   space: { free: 5_000_000_000, total: 80_000_000_000 },
   voters: 3,
+  oldestWaitingNoticeNs: 90n * NS_PER_S,
   criticalSites: ['osaka'],
   raft: {
     id: nodeId('n1'),

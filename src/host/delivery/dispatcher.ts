@@ -1,312 +1,313 @@
 /**
- * Delivers notices to the contacts of subscribers. The leader does it; its successor goes on from what is on record. So a message may be
- * sent twice, with the same number, and none is left out. Each contact gets its messages in their order. Who cannot be reached is
- * tried again after pauses that grow to an hour, for as long as the notice is owed; that is on record at the first failure, and
- * once a day from then on.
+ * Delivers notices to the contacts of subscribers. Only the leader sends; its successor continues from what the log says. So a message
+ * may be sent twice, with the same number, and none is left out. Each contact gets its notices in order. A failed attempt is repeated
+ * after pauses that grow to an hour, for as long as the notice is owed, unless the recipient itself is refused permanently.
  */
 
-import type { Contact, Language, SubscriberDetails } from '../../authority/subscriber-details.js';
+import type { Contact, SubscriberDetails } from '../../authority/subscriber-details.js';
 import type { Mailbox } from '../../authority/subscribers.js';
 import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/testimony.js';
+import { hexOf } from '../../base/bytes.js';
 import type { Notifier } from '../../node/environment.js';
 import type { Letter } from '../../node/letters.js';
+import { DeliveryAlarms, type Waiting } from './alarms.js';
+import type { Attachment, Attempt, Failure, Transport } from './transport.js';
 
-/** What became of one attempt. */
-export type Attempt =
-  /** The server of the contact has taken it. `reply`: its codes. */
-  | { readonly kind: 'delivered'; readonly reply: string }
-  /** It never will. */
-  | { readonly kind: 'refused'; readonly reply: string }
-  /** Not now. */
-  | { readonly kind: 'later'; readonly why: string; readonly reply?: string }
-  /** Nobody can be reached on this way. */
-  | { readonly kind: 'away'; readonly why: string };
-
-export interface Attachment {
-  readonly name: string;
-  /** Media type. */
-  readonly type: string;
-  readonly bytes: Uint8Array;
-}
-
-export interface Envelope {
-  readonly letter: Letter;
-  readonly subscriber: string;
-  readonly address: string;
-  readonly language: Language;
-  /** Only e-mail has any. */
-  readonly files: readonly Attachment[];
-}
-
-/** How messages leave this node. */
-export interface Transport {
-  /** Never rejects. */
-  send(envelope: Envelope): Promise<Attempt>;
-  close(): void;
-}
-
+/** What the dispatcher needs of its node. */
 export interface DispatcherHost {
-  /** Whether this node is the one that sends. */
   readonly isLeader: () => boolean;
-  /** With a value that is another one as soon as anything about the subscriber has changed. */
+  /** A subscriber's value is replaced on every change, so comparing by identity detects one. */
   readonly subscribers: () => ReadonlyMap<string, object>;
   /** Leaf of the newest notice. */
   readonly newest: () => number | undefined;
+  /** The number that subscribers see. It differs from the leaf after a recovery, which uses leaves again. */
+  readonly numberOf: (leaf: number) => number;
   readonly mailbox: (subscriber: string) => Mailbox;
   readonly details: (hash: Uint8Array) => Promise<SubscriberDetails | null>;
   readonly write: (notice: number, to: SubscriberDetails) => Promise<Letter | null>;
-  /** What goes with a letter by e-mail; null: it is not at this node yet. Never rejects. */
+  /** The attachments of an e-mail; null while this node lacks them. Never rejects. */
   readonly files: (letter: Letter, to: SubscriberDetails) => Promise<readonly Attachment[] | null>;
-  /** Resolves when it is on record, or was given up. */
-  readonly record: (results: readonly NoticeSent[]) => Promise<void>;
+  /** Resolves with false if the results may not have been committed. */
+  readonly record: (results: readonly NoticeSent[]) => Promise<boolean>;
   readonly close: () => void;
 }
 
-const LOOK_MS = 1_000;
-/** Messages that are under way at once. */
-const MOST_AT_ONCE = 8;
-/** Greylisting lets a second attempt through after some minutes. */
-const PAUSES_MS = [60_000, 120_000, 300_000, 600_000, 1_200_000, 3_600_000] as const;
-/** While the way itself fails: it is back for everybody at once, and one message finds out. */
-const LONGEST_AWAY_MS = 300_000;
+type Way = Contact['way'];
+
+const POLL_MS = 1_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** For each transport, so that a mail server that takes minutes to answer holds up no webhook. */
+const MAX_IN_FLIGHT = 8;
+/** Then an hour. Greylisting lets a second attempt through after some minutes. */
+const BACKOFF_MS = [60_000, 120_000, 300_000, 600_000, 1_200_000] as const;
+/** A mistaken Retry-After must not use up the 30 days for which a notice is owed. */
+const MAX_RETRY_AFTER_MS = DAY_MS;
+/** A transport that is unavailable comes back for everybody at once, so it is tried more often than a contact. */
+const MAX_OUTAGE_BACKOFF_MS = 300_000;
+/** A restart of the mail server is over before this many attempts have failed. */
+const OUTAGE_ALARM_FAILURES = 3;
+/** A failure that could pass by itself raises the alarm when it has lasted this long. */
+const OVERDUE_MS = HOUR_MS;
 /** Nodes fetch a report from each other within seconds. */
-const FILES_MS = 2_000;
-/** Then the letter goes alone: word of a stop or a stolen key may wait behind it. */
-const WITHOUT_FILES_MS = 300_000;
-const DAY_MS = 86_400_000;
+const FILES_RETRY_MS = 2_000;
+/** Then the e-mail goes without its attachments: the notice of a stop or a stolen key may wait behind it. */
+const FILES_TIMEOUT_MS = 300_000;
+/** A deferral is recorded when its cause changes, but a server that answers differently each time must not fill the log. */
+const MAX_DEFERRALS_A_DAY = 8;
 
-type Sent = Omit<NoticeSent, 'outcome' | 'reply'>;
+const noMailServer = {
+  reply: 'no mail server',
+  cause: 'this node, which leads, has no mail server; add notices.smtp to its configuration',
+};
 
-/** One contact of one subscriber. */
+/** The delivery state of one contact. Times are in ms, of the clock `now`. */
 interface Lane {
-  /** Identifies the details that name it. */
-  readonly details: string;
-  /** Leaf of the next notice, as this node knows it: the record of the last one may still be under way. */
+  /** Null until the subscriber's details have been read. */
+  way: Way | null;
+  /** Leaf of the next notice as this node knows it: the record of the last one may not be committed yet. */
   next: number;
   failures: number;
-  /** Unit: ms, as `now`. */
   notBefore: number;
-  /** When it was last put on record that this contact is not reached; null: it is. Unit: ms, as `now`. */
-  deferredAt: number | null;
-  /** Since when the next letter waits for what goes with it. */
+  /** The last failure, and when the first one since the last success happened. */
+  failure: (Waiting & { readonly since: number }) | null;
+  /** The deferrals that were recorded in the day that began at `since`. */
+  recorded: { readonly since: number; readonly count: number; readonly reply: string } | null;
   withoutFilesSince: number | null;
 }
 
-interface Rest {
-  readonly state: object;
-  readonly newest: number | undefined;
-  /** Unit: ms, as `now`. */
-  readonly until: number;
+/** The lanes of one subscriber. They are dropped when its details change. */
+interface Queue {
+  readonly details: string;
+  readonly lanes: readonly Lane[];
+  /** Thousands of notices may wait for others: the subscriber is skipped until `until`, or until one of the other two changes. */
+  idle: { readonly state: object; readonly newest: number | undefined; readonly until: number } | null;
 }
 
+interface Outage extends Failure {
+  readonly failures: number;
+  readonly notBefore: number;
+  readonly isAlarming: boolean;
+}
+
+type Target = Omit<NoticeSent, 'outcome' | 'reply'>;
+
+const newLane = (): Lane => ({
+  way: null,
+  next: 0,
+  failures: 0,
+  notBefore: 0,
+  failure: null,
+  recorded: null,
+  withoutFilesSince: null,
+});
+
 export class Dispatcher {
-  readonly #office: DispatcherHost;
-  readonly #ways: Readonly<Record<Contact['way'], Transport | null>>;
-  readonly #notifier: Notifier;
+  readonly #host: DispatcherHost;
+  readonly #transports: Readonly<Record<Way, Transport | null>>;
+  readonly #alarms: DeliveryAlarms;
   readonly #now: () => number;
-  readonly #lanes = new Map<string, Lane>();
-  readonly #busy = new Set<string>();
-  /** Thousands of notices may wait for somebody else: who has nothing to get is not looked at again until that changes. */
-  readonly #resting = new Map<string, Rest>();
-  /** By way: until when nothing is tried, after so many failures. */
-  readonly #away = new Map<Contact['way'], { failures: number; notBefore: number; why: string }>();
+  /** By subscriber. */
+  readonly #queues = new Map<string, Queue>();
+  readonly #inFlight = new Set<Lane>();
+  readonly #outages = new Map<Way, Outage>();
   #results: NoticeSent[] = [];
   #isRecording = false;
-  #waitsForMail = false;
   readonly #timer: NodeJS.Timeout;
 
   constructor(
-    office: DispatcherHost,
-    ways: Readonly<Record<Contact['way'], Transport | null>>,
+    host: DispatcherHost,
+    transports: Readonly<Record<Way, Transport | null>>,
     notifier: Notifier,
     now: () => number = () => performance.now(),
   ) {
-    this.#office = office;
-    this.#ways = ways;
-    this.#notifier = notifier;
+    this.#host = host;
+    this.#transports = transports;
+    this.#alarms = new DeliveryAlarms(notifier);
     this.#now = now;
-    this.#timer = setInterval(() => this.look(), LOOK_MS);
+    this.#timer = setInterval(() => this.poll(), POLL_MS);
   }
 
   /** For `taactl status`. */
   get warnings(): readonly string[] {
-    const away = [...this.#away].map(([way, { why }]) => `notices by ${way} wait: ${why}`);
-    return this.#waitsForMail ? [NO_MAIL, ...away] : away;
+    return this.#alarms.warnings;
   }
 
-  look(): void {
+  /** Records results, starts the attempts that are due, and updates the alarms. */
+  poll(): void {
     void this.#record();
-    if (!this.#office.isLeader()) {
-      // Its successor knows what is on record, and so will this node when it leads again.
-      this.#lanes.clear();
-      this.#resting.clear();
-      this.#away.clear();
-      this.#waitsForMail = false;
+    if (!this.#host.isLeader()) {
+      // The next leader starts from the log, and so will this node when it leads again.
+      this.#queues.clear();
+      this.#outages.clear();
+      this.#alarms.handOver();
       return;
     }
-    const newest = this.#office.newest();
-    for (const [subscriber, state] of this.#office.subscribers()) {
-      const rest = this.#resting.get(subscriber);
-      if (rest?.state === state && rest.newest === newest && rest.until > this.#now()) continue;
-      this.#resting.set(subscriber, { state, newest, until: this.#attend(subscriber) });
+    const [subscribers, newest] = [this.#host.subscribers(), this.#host.newest()];
+    for (const subscriber of this.#queues.keys())
+      if (!subscribers.has(subscriber)) this.#queues.delete(subscriber);
+    for (const [subscriber, state] of subscribers) {
+      const idle = this.#queues.get(subscriber)?.idle;
+      if (idle?.state === state && idle.newest === newest && idle.until > this.#now()) continue;
+      const mailbox = this.#host.mailbox(subscriber);
+      const queue = this.#queueOf(subscriber, mailbox);
+      queue.idle = { state, newest, until: this.#startDue(subscriber, mailbox, queue) };
+    }
+    this.#alarms.update(this.#failing());
+  }
+
+  /** Ends the pauses of a transport, because it has just been seen to work. */
+  retryNow(way: Way): void {
+    this.#outages.delete(way);
+    for (const queue of this.#queues.values()) {
+      queue.idle = null;
+      for (const lane of queue.lanes) if (lane.way === way) lane.notBefore = 0;
     }
   }
 
-  /** Sends what is due. @returns when there may be something again, unless a new notice or other contacts come before */
-  #attend(subscriber: string): number {
-    const { details, contacts } = this.#office.mailbox(subscriber);
+  close(): void {
+    clearInterval(this.#timer);
+    this.#host.close();
+    for (const transport of Object.values(this.#transports)) transport?.close();
+  }
+
+  #queueOf(subscriber: string, mailbox: Mailbox): Queue {
+    const details = mailbox.details === null ? '' : hexOf(mailbox.details);
+    const known = this.#queues.get(subscriber);
+    if (known?.details === details) return known;
+    const queue: Queue = { details, lanes: mailbox.contacts.map(newLane), idle: null };
+    this.#queues.set(subscriber, queue);
+    return queue;
+  }
+
+  /** @returns when the next attempt for this subscriber is due */
+  #startDue(subscriber: string, { details, contacts }: Mailbox, queue: Queue): number {
     if (details === null) return Infinity;
-    const due = contacts.map((owed, contact) => {
-      const lane = this.#laneOf(subscriber, contact, details);
-      const notice = owed.find(({ leaf }) => leaf >= lane.next);
-      const key = `${subscriber}\n${contact}`;
-      if (notice === undefined) return Infinity;
-      if (lane.notBefore > this.#now() || this.#busy.has(key)) return lane.notBefore;
-      if (this.#busy.size >= MOST_AT_ONCE) return 0;
-      this.#busy.add(key);
-      void this.#send({ subscriber, contact, details }, notice.leaf, lane).finally(() => {
-        this.#busy.delete(key);
-        this.#resting.delete(subscriber);
+    const due = queue.lanes.map((lane, contact) => {
+      const notice = contacts[contact]?.find(({ leaf }) => leaf >= lane.next)?.leaf;
+      // A notice that has lapsed waits no longer.
+      if (notice === undefined) lane.failure = null;
+      if (notice === undefined || this.#inFlight.has(lane)) return Infinity;
+      if (lane.notBefore > this.#now()) return lane.notBefore;
+      if (this.#countInFlight(lane.way) >= MAX_IN_FLIGHT) return 0;
+      this.#inFlight.add(lane);
+      void this.#attempt({ subscriber, contact, details, notice }, lane).finally(() => {
+        this.#inFlight.delete(lane);
+        queue.idle = null;
       });
       return Infinity;
     });
     return Math.min(...due, Infinity);
   }
 
-  close(): void {
-    clearInterval(this.#timer);
-    this.#office.close();
-    for (const way of Object.values(this.#ways)) way?.close();
+  #countInFlight(way: Way | null): number {
+    return [...this.#inFlight].filter((lane) => lane.way === way).length;
   }
 
-  #laneOf(subscriber: string, contact: number, hash: Uint8Array): Lane {
-    const key = `${subscriber}\n${contact}`;
-    const details = Buffer.from(hash).toString('hex');
-    const known = this.#lanes.get(key);
-    if (known?.details === details) return known;
-    const lane: Lane = {
-      details,
-      next: 0,
-      failures: 0,
-      notBefore: 0,
-      deferredAt: null,
-      withoutFilesSince: null,
+  *#failing(): Generator<Waiting> {
+    for (const { lanes } of this.#queues.values())
+      for (const { failure } of lanes)
+        if (failure !== null)
+          yield { ...failure, isAlarming: failure.isAlarming || this.#now() - failure.since >= OVERDUE_MS };
+  }
+
+  async #attempt(target: Target, lane: Lane): Promise<void> {
+    const details = await this.#host.details(target.details);
+    const contact = details?.contacts[target.contact];
+    // Erased, or not on this node yet.
+    if (details === null || contact === undefined) return this.#backOff(lane);
+    const { way, address } = contact;
+    lane.way = way;
+    if (this.#countInFlight(way) > MAX_IN_FLIGHT) return;
+    const transport = this.#transports[way];
+    if (transport === null) return this.#settle(target, way, lane, { kind: 'blocked', ...noMailServer });
+    const outage = this.#outages.get(way);
+    if (outage !== undefined && outage.notBefore > this.#now())
+      return this.#waitOut(target, way, lane, outage);
+    const letter = await this.#host.write(target.notice, details);
+    if (letter === null) return this.#backOff(lane);
+    const files = way === 'email' ? await this.#host.files(letter, details) : [];
+    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS) {
+      lane.notBefore = this.#now() + FILES_RETRY_MS;
+      return;
+    }
+    const numbered = { ...letter, notice: this.#host.numberOf(target.notice) };
+    const to = { subscriber: target.subscriber, details: hexOf(target.details), language: details.language };
+    this.#settle(
+      target,
+      way,
+      lane,
+      await transport.send({ ...to, letter: numbered, address, files: files ?? [] }),
+    );
+  }
+
+  #settle(target: Target, way: Way, lane: Lane, attempt: Attempt): void {
+    if (attempt.kind === 'unavailable') {
+      this.#waitOut(target, way, lane, this.#noteOutage(way, attempt));
+      return;
+    }
+    this.#outages.delete(way);
+    if (attempt.kind === 'deferred' || attempt.kind === 'blocked') {
+      const { reply, cause } = attempt;
+      const isBlocked = attempt.kind === 'blocked';
+      this.#defer(target, lane, { way, reply, cause, isOperatorFault: isBlocked, isAlarming: isBlocked });
+      this.#backOff(lane, attempt.kind === 'deferred' ? attempt.retryAfterMs : 0);
+      return;
+    }
+    Object.assign(lane, newLane(), { way, next: target.notice + 1 });
+    this.#enqueueResult(target, attempt.kind, attempt.reply);
+    if (attempt.kind === 'refused') this.#alarms.refused(target, attempt.reply);
+  }
+
+  #noteOutage(way: Way, { reply, cause, isPermanent }: Extract<Attempt, { kind: 'unavailable' }>): Outage {
+    const known = this.#outages.get(way);
+    // Attempts that were in flight together count as one failure.
+    if (known !== undefined && known.notBefore > this.#now()) return known;
+    const failures = (known?.failures ?? 0) + 1;
+    const notBefore = this.#now() + Math.min(MAX_OUTAGE_BACKOFF_MS, 5_000 * 2 ** failures);
+    const outage = {
+      reply,
+      cause,
+      failures,
+      notBefore,
+      isAlarming: isPermanent || failures >= OUTAGE_ALARM_FAILURES,
     };
-    this.#lanes.set(key, lane);
-    return lane;
+    this.#outages.set(way, outage);
+    return outage;
   }
 
-  async #send(
-    to: Pick<NoticeSent, 'subscriber' | 'contact' | 'details'>,
-    notice: number,
-    lane: Lane,
-  ): Promise<void> {
-    const sent = { ...to, notice };
-    const said = await this.#office.details(to.details);
-    const contact = said?.contacts[to.contact];
-    // Erased, or not here yet.
-    if (said === null || contact === undefined) {
-      this.#pause(lane);
-      return;
-    }
-    const way = this.#ways[contact.way];
-    if (way === null) {
-      this.#tellNoMail();
-      this.#defer(sent, lane, 'no mail server');
-      lane.notBefore = this.#now() + LONGEST_AWAY_MS;
-      return;
-    }
-    const away = this.#away.get(contact.way)?.notBefore ?? 0;
-    if (away > this.#now()) {
-      this.#defer(sent, lane, UNREACHABLE);
-      lane.notBefore = away;
-      return;
-    }
-    const letter = await this.#office.write(notice, said);
-    if (letter === null) {
-      this.#pause(lane);
-      return;
-    }
-    const files = contact.way === 'email' ? await this.#office.files(letter, said) : [];
-    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < WITHOUT_FILES_MS) {
-      lane.notBefore = this.#now() + FILES_MS;
-      return;
-    }
-    const envelope = { letter, subscriber: to.subscriber, address: contact.address, language: said.language };
-    this.#judge(sent, contact.way, await way.send({ ...envelope, files: files ?? [] }), lane);
+  #waitOut(target: Target, way: Way, lane: Lane, { reply, cause, notBefore, isAlarming }: Outage): void {
+    this.#defer(target, lane, { way, reply, cause, isOperatorFault: true, isAlarming });
+    lane.notBefore = notBefore;
   }
 
-  #judge(sent: Sent, way: Contact['way'], attempt: Attempt, lane: Lane): void {
-    if (attempt.kind === 'away') {
-      this.#defer(sent, lane, UNREACHABLE);
-      this.#becameAway(way, attempt.why);
-      return;
-    }
-    this.#away.delete(way);
-    if (attempt.kind === 'later') {
-      this.#defer(sent, lane, attempt.reply ?? UNREACHABLE);
-      this.#pause(lane);
-      return;
-    }
-    lane.next = sent.notice + 1;
-    lane.failures = 0;
-    lane.deferredAt = null;
-    lane.withoutFilesSince = null;
-    this.#results.push({ ...sent, outcome: attempt.kind, reply: attempt.reply.slice(0, 32) });
-    if (attempt.kind === 'refused') this.#tellRefused(sent, attempt.reply);
+  /** The log gets the first failure, each change of its cause, and one reminder a day. */
+  #defer(target: Target, lane: Lane, failure: Omit<Waiting, keyof Target>): void {
+    const [now, { reply }] = [this.#now(), failure];
+    lane.failure = { ...target, ...failure, since: lane.failure?.since ?? now };
+    const today = lane.recorded !== null && now - lane.recorded.since < DAY_MS ? lane.recorded : null;
+    if (today !== null && (today.reply === reply || today.count >= MAX_DEFERRALS_A_DAY)) return;
+    lane.recorded = { since: today?.since ?? now, count: (today?.count ?? 0) + 1, reply };
+    this.#enqueueResult(target, 'deferred', reply);
   }
 
-  #defer(sent: Sent, lane: Lane, reply: string): void {
-    if (lane.deferredAt !== null && this.#now() - lane.deferredAt < DAY_MS) return;
-    lane.deferredAt = this.#now();
-    this.#results.push({ ...sent, outcome: 'deferred', reply });
-  }
-
-  #pause(lane: Lane): void {
-    lane.notBefore = this.#now() + (PAUSES_MS[lane.failures] ?? 3_600_000);
+  #backOff(lane: Lane, retryAfterMs = 0): void {
+    const pause = Math.max(BACKOFF_MS[lane.failures] ?? HOUR_MS, Math.min(retryAfterMs, MAX_RETRY_AFTER_MS));
+    lane.notBefore = this.#now() + pause;
     lane.failures += 1;
   }
 
-  #becameAway(way: Contact['way'], why: string): void {
-    const failures = (this.#away.get(way)?.failures ?? 0) + 1;
-    const pause = Math.min(LONGEST_AWAY_MS, 5_000 * 2 ** Math.min(failures, 10));
-    this.#away.set(way, { failures, notBefore: this.#now() + pause, why });
-    if (failures === 3)
-      this.#notifier.notify({
-        severity: 'warning',
-        code: 'NOTICES_WAIT',
-        message: `notices by ${way} wait: ${why}`,
-      });
+  /** Apply would refuse the whole batch for one reply that is too long. */
+  #enqueueResult(target: Target, outcome: NoticeSent['outcome'], reply: string): void {
+    this.#results.push({ ...target, outcome, reply: reply.slice(0, 32) });
   }
 
   async #record(): Promise<void> {
     if (this.#isRecording || this.#results.length === 0) return;
     this.#isRecording = true;
-    const results = this.#results.slice(0, MAX_NOTICES_SENT);
-    this.#results = this.#results.slice(MAX_NOTICES_SENT);
-    await this.#office.record(results);
+    const results = this.#results.splice(0, MAX_NOTICES_SENT);
+    // This leader will not send these notices again, so it must record them. Apply ignores a result that it has already.
+    if (!(await this.#host.record(results)) && this.#host.isLeader()) this.#results.unshift(...results);
     this.#isRecording = false;
   }
-
-  #tellRefused({ subscriber, contact, notice }: Sent, reply: string): void {
-    this.#notifier.notify({
-      severity: 'warning',
-      code: 'NOTICE_REFUSED',
-      message:
-        `notice ${notice} was refused for contact ${contact + 1} of subscriber ${subscriber} (${reply}); correct the address with ` +
-        `taactl subscriber set ${subscriber}, and --again ${notice} sends it there`,
-    });
-  }
-
-  #tellNoMail(): void {
-    if (this.#waitsForMail) return;
-    this.#waitsForMail = true;
-    this.#notifier.notify({ severity: 'warning', code: 'NOTICES_WAIT', message: NO_MAIL });
-  }
 }
-
-/** On record in the place of an answer. */
-const UNREACHABLE = 'unreachable';
-
-const NO_MAIL =
-  'subscribers wait for e-mail, and this node, which leads, has no mail server: add notices.smtp to its configuration';

@@ -1,19 +1,28 @@
-/** The post of notices on a running node: what it needs of the node, and the ways that the configuration gives it. */
+/** The delivery of notices on a running node: connects the dispatcher to the node, and to the transports that the configuration names. */
 
+import { noticeTime } from '../../authority/outbox.js';
+import type { Authority } from '../../authority/api.js';
 import type { Notifier } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
+import type { MailTestResult } from '../../rpc/doors.js';
 import { formatUtcOf } from '../../time/utc-label.js';
-import { SmtpTransport } from './smtp.js';
-import type { NoticeConfig } from '../notice-config.js';
-import { Dispatcher } from './dispatcher.js';
+import { noticeConfigWarnings, type NoticeConfig } from '../notice-config.js';
 import { ReportMail } from '../report-mail.js';
+import { Dispatcher, type DispatcherHost } from './dispatcher.js';
+import { sendTestMail } from './mail-test.js';
+import { SmtpTransport } from './smtp.js';
 import { WebhookTransport } from './webhook.js';
 
-export function deliverNotices(
-  core: NodeCore,
-  { smtp, issuer }: NoticeConfig,
-  notifier: Notifier,
-): Dispatcher {
+export interface Delivery {
+  /** For `taactl status`: weak settings, and on the leader why notices wait. */
+  readonly warnings: readonly string[];
+  /** @param to null for the sender's own address */
+  testMail(to: string | null): Promise<MailTestResult>;
+  close(): void;
+}
+
+export function deliverNotices(core: NodeCore, config: NoticeConfig, notifier: Notifier): Delivery {
+  const { smtp, issuer } = config;
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
   const webhook = new WebhookTransport({
@@ -27,22 +36,54 @@ export function deliverNotices(
         });
       }),
     now: () => formatUtcOf(environment.clockReading()),
+    ca: config.webhook.ca,
+    variables: process.env,
   });
   const reports = new ReportMail(core, issuer ?? cluster);
-  return new Dispatcher(
-    {
-      isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
-      subscribers: () => core.authority.subscribers(),
-      newest: () => core.authority.notices(null, 1)[0]?.leaf,
-      mailbox: (subscriber) => core.authority.mailbox(subscriber),
-      details: (hash) => new Promise((resolve) => core.letters.details(hash, resolve)),
-      write: (notice, to) => new Promise((resolve) => core.letters.write(notice, to, resolve)),
-      files: (letter, to) => reports.filesOf(letter, to),
-      close: () => reports.close(),
-      // What could not be committed is sent again, by whoever leads then.
-      record: (results) => new Promise((resolve) => core.testimony.noticesSent(results, () => resolve())),
+  const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
+  const dispatcher = new Dispatcher(hostOf(core, reports), { email, webhook }, notifier);
+  const weaknesses = noticeConfigWarnings(config);
+  for (const message of weaknesses)
+    notifier.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
+  return {
+    get warnings() {
+      return [...weaknesses, ...dispatcher.warnings];
     },
-    { email: smtp === null ? null : new SmtpTransport(smtp, cluster), webhook },
-    notifier,
-  );
+    testMail: async (to) => {
+      const result = await sendTestMail(smtp, { cluster, node }, to);
+      if (result.problem === '') dispatcher.retryNow('email');
+      return { ...result, warnings: [...weaknesses] };
+    },
+    close: () => dispatcher.close(),
+  };
+}
+
+const hostOf = (core: NodeCore, reports: ReportMail): DispatcherHost => ({
+  isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
+  subscribers: () => core.authority.subscribers(),
+  newest: () => core.authority.notices(null, 1)[0]?.leaf,
+  numberOf: (leaf) => core.authority.noticeNumber(leaf),
+  mailbox: (subscriber) => core.authority.mailbox(subscriber),
+  details: (hash) => new Promise((resolve) => core.letters.details(hash, resolve)),
+  write: (notice, to) => new Promise((resolve) => core.letters.write(notice, to, resolve)),
+  files: (letter, to) => reports.filesOf(letter, to),
+  close: () => reports.close(),
+  record: (results) =>
+    new Promise((resolve) =>
+      core.testimony.noticesSent(results, ({ status }) =>
+        resolve(status === 'accepted' || status === 'refused'),
+      ),
+    ),
+});
+
+/**
+ * The age of the oldest notice that is still owed to a contact, in ns; 0 if none is. It is read from the replicated state, so every node
+ * knows it, and neither a restart nor a new leader resets it.
+ */
+export function oldestWaitingAge(authority: Pick<Authority, 'subscribers' | 'mailbox'>, now: bigint): bigint {
+  let oldest = now;
+  for (const subscriber of authority.subscribers().keys())
+    for (const [first] of authority.mailbox(subscriber).contacts)
+      if (first !== undefined && noticeTime(first) < oldest) oldest = noticeTime(first);
+  return now - oldest;
 }

@@ -4,12 +4,13 @@
  */
 
 import { createHash } from 'node:crypto';
+import { safeLines } from '../../base/safe-text.js';
 import { DAY } from '../../compliance/core/finding.js';
 import type { Notifier } from '../../node/environment.js';
 import type { Compliance, DueEntry } from '../compliance-watch.js';
 import { operatorMessage } from '../failure.js';
-import { transportOf } from './smtp.js';
 import type { NoticeConfig, SmtpConfig } from '../notice-config.js';
+import { SmtpClient } from './smtp-client.js';
 
 const WEEK = 7 * DAY;
 
@@ -64,18 +65,15 @@ async function send(
     ),
   );
   const id = createHash('sha256').update(JSON.stringify([address, Math.floor(time / WEEK), due.map(keyOf)]));
-  const transport = transportOf(smtp);
+  const client = new SmtpClient(smtp);
   try {
-    await transport.sendMail({
-      from: smtp.sender,
-      to: { name: '', address },
+    await client.send({
+      to: address,
       subject: `[${cluster}] 台帳に対応が必要な項目があります / Entries of the register are due`,
-      text: `${paragraphs.join('\n\n')}\n`,
-      textEncoding: 'base64',
+      text: safeLines(`${paragraphs.join('\n\n')}\n`),
       messageId: `<due-${id.digest('hex').slice(0, 32)}@${cluster}>`,
-      headers: { 'Auto-Submitted': 'auto-generated' },
     });
   } finally {
-    transport.close();
+    client.close();
   }
 }

@@ -1,35 +1,43 @@
 /**
  * Notices as requests to a server of the subscriber: JSON, signed with the log key of the node that sends it, which everybody has who can
- * verify a receipt. Only to the URL that an order named; a redirection is not followed.
+ * verify a receipt. Requests go only to the URL that an order named; a redirection is not followed.
  */
 
 import { bytesOf, concat } from '../../base/bytes.js';
-import type { Attempt, Envelope, Transport } from './dispatcher.js';
+import { httpExchange, type HttpResponse } from './http-client.js';
+import { errorText, networkErrorSummary } from './network-errors.js';
+import { ProxyError, type Variables } from './proxy.js';
+import { trustedRoots } from './secrets.js';
+import type { Attempt, Envelope, Transport } from './transport.js';
 
 const TIMEOUT_MS = 30_000;
-/** Before the octets of the request, so that the signature can stand for nothing else. */
+/** Signed before the body, so that the signature can stand for nothing else. */
 const domain = bytesOf('taa notice v1\0');
-/** Answers that another attempt would only get again. */
-const FINAL: readonly number[] = [400, 410, 413, 415, 422];
+/** The statuses by which a subscriber's server refuses a notice permanently, as docs/subscriber.md promises. */
+const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
 
-export interface WebhookSender {
+export interface WebhookOptions {
   readonly cluster: string;
   readonly node: string;
   /** With the log key: Ed25519. */
   readonly sign: (message: Uint8Array) => Promise<Uint8Array>;
   /** UTC, as it stands in the request: an old one can be told from a new one. */
   readonly now: () => string;
+  /** File with roots that are trusted beside the public ones. */
+  readonly ca: string | null;
+  /** The environment that may name a proxy. */
+  readonly variables: Variables;
 }
 
 export class WebhookTransport implements Transport {
-  readonly #sender: WebhookSender;
+  readonly #options: WebhookOptions;
 
-  constructor(sender: WebhookSender) {
-    this.#sender = sender;
+  constructor(options: WebhookOptions) {
+    this.#options = options;
   }
 
   async send({ letter, subscriber, address }: Envelope): Promise<Attempt> {
-    const { cluster, node, sign, now } = this.#sender;
+    const { cluster, node, sign, now, ca, variables } = this.#options;
     const { notice, topic, subject, text, values } = letter;
     const body = bytesOf(
       JSON.stringify({
@@ -37,32 +45,61 @@ export class WebhookTransport implements Transport {
         ...{ to: address, node, sent: now() },
       }),
     );
+    let prepared: { readonly signature: string; readonly roots: string[] | undefined };
     try {
       const signature = Buffer.from(await sign(concat([domain, body]))).toString('base64');
-      const answer = await fetch(address, {
-        method: 'POST',
-        redirect: 'manual',
-        signal: AbortSignal.timeout(TIMEOUT_MS),
-        headers: { 'Content-Type': 'application/json', 'TAA-Node': node, 'TAA-Signature': signature },
-        body,
-      });
-      // Nothing in it matters, however long it is.
-      await answer.body?.cancel();
-      return judged(answer.status);
+      prepared = { signature, roots: trustedRoots(ca) };
     } catch (error) {
-      return { kind: 'later', why: error instanceof Error ? error.message : String(error) };
+      return { kind: 'unavailable', isPermanent: true, reply: 'sender failure', cause: errorText(error) };
+    }
+    try {
+      const response = await httpExchange(new URL(address), {
+        method: 'POST',
+        headers: {
+          'Content-Type': 'application/json',
+          'TAA-Node': node,
+          'TAA-Signature': prepared.signature,
+        },
+        body,
+        maxResponseBytes: 0,
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+        ca: prepared.roots,
+        variables,
+      });
+      return classifyResponse(response);
+    } catch (error) {
+      return classifyError(error);
     }
   }
 
   close(): void {
-    // Requests that are under way end by themselves.
+    // Each request has a connection of its own.
   }
 }
 
-function judged(status: number): Attempt {
+function classifyResponse({ status, headers }: HttpResponse): Attempt {
   const reply = String(status);
   if (status >= 200 && status < 300) return { kind: 'delivered', reply };
-  return FINAL.includes(status)
-    ? { kind: 'refused', reply }
-    : { kind: 'later', why: `HTTP ${status}`, reply };
+  if (PERMANENT.includes(status)) return { kind: 'refused', reply };
+  const retryAfterMs = retryAfter(headers['retry-after'], headers.date);
+  const wait = retryAfterMs === undefined ? '' : ` and asks to wait ${Math.ceil(retryAfterMs / 1_000)} s`;
+  return { kind: 'deferred', reply, cause: `the webhook answers HTTP ${status}${wait}`, retryAfterMs };
+}
+
+/** Retry-After is a number of seconds or a date (RFC 9110 §10.2.3). A date is compared with the server's own clock, if it sends that. */
+function retryAfter(value = '', date = ''): number | undefined {
+  const serverNow = Date.parse(date) || Date.now();
+  // Date.parse takes almost any number for a year.
+  const until = value.endsWith('GMT') ? Date.parse(value) : NaN;
+  const ms = /^\d+$/.test(value) ? Number(value) * 1_000 : until - serverNow;
+  return ms > 0 ? ms : undefined;
+}
+
+/** An answer of the proxy is never the recipient's, so it refuses nothing. */
+function classifyError(error: unknown): Attempt {
+  if (error instanceof ProxyError)
+    return { kind: error.isPermanent ? 'blocked' : 'deferred', reply: error.reply, cause: error.message };
+  const reply = networkErrorSummary(error);
+  const remedy = reply === 'unknown CA' ? '; if you trust its CA, name that CA in notices.webhook.ca' : '';
+  return { kind: 'deferred', reply, cause: `the webhook cannot be reached (${errorText(error)})${remedy}` };
 }

@@ -7,7 +7,7 @@ import { isLoopback } from '../../compliance/core/addresses.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { weaknessOf } from '../../pki/passphrase.js';
 import type { NodeConfig } from '../config.js';
-import type { SmtpConfig } from '../notice-config.js';
+import { sendsCredentialsInClear, type SmtpConfig } from '../notice-config.js';
 
 /** Symbolic links are followed: what counts is the volume on which the secret lies. */
 export function passphraseProtection({
@@ -27,6 +27,6 @@ export function passphraseProtection({
 export function mailProtection(smtp: SmtpConfig | null): Safeguards['mail'] {
   if (smtp === null) return 'unconfigured';
   if (smtp.tls !== 'none') return 'tls';
-  if (smtp.accountFile !== null) return 'credentialsInClear';
+  if (sendsCredentialsInClear(smtp)) return 'credentialsInClear';
   return isLoopback(smtp.server.host) ? 'local' : 'clear';
 }

@@ -36,6 +36,8 @@ import type { PutDocumentRequest as _taa_v1_PutDocumentRequest, PutDocumentReque
 import type { PutDocumentResponse as _taa_v1_PutDocumentResponse, PutDocumentResponse__Output as _taa_v1_PutDocumentResponse__Output } from '../../taa/v1/PutDocumentResponse.js';
 import type { SubmitCommandRequest as _taa_v1_SubmitCommandRequest, SubmitCommandRequest__Output as _taa_v1_SubmitCommandRequest__Output } from '../../taa/v1/SubmitCommandRequest.js';
 import type { SubmitCommandResponse as _taa_v1_SubmitCommandResponse, SubmitCommandResponse__Output as _taa_v1_SubmitCommandResponse__Output } from '../../taa/v1/SubmitCommandResponse.js';
+import type { TestMailRequest as _taa_v1_TestMailRequest, TestMailRequest__Output as _taa_v1_TestMailRequest__Output } from '../../taa/v1/TestMailRequest.js';
+import type { TestMailResponse as _taa_v1_TestMailResponse, TestMailResponse__Output as _taa_v1_TestMailResponse__Output } from '../../taa/v1/TestMailResponse.js';
 import type { TransferLeadershipRequest as _taa_v1_TransferLeadershipRequest, TransferLeadershipRequest__Output as _taa_v1_TransferLeadershipRequest__Output } from '../../taa/v1/TransferLeadershipRequest.js';
 import type { TransferLeadershipResponse as _taa_v1_TransferLeadershipResponse, TransferLeadershipResponse__Output as _taa_v1_TransferLeadershipResponse__Output } from '../../taa/v1/TransferLeadershipResponse.js';
 
@@ -296,6 +298,21 @@ export interface AdminServiceClient extends grpc.Client {
   submitCommand(argument: _taa_v1_SubmitCommandRequest, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Sends a test message from the called node through its mail server. Answers within 60 s, also if the message is not accepted.
+   */
+  TestMail(argument: _taa_v1_TestMailRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  TestMail(argument: _taa_v1_TestMailRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  TestMail(argument: _taa_v1_TestMailRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  TestMail(argument: _taa_v1_TestMailRequest, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Sends a test message from the called node through its mail server. Answers within 60 s, also if the message is not accepted.
+   */
+  testMail(argument: _taa_v1_TestMailRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  testMail(argument: _taa_v1_TestMailRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  testMail(argument: _taa_v1_TestMailRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  testMail(argument: _taa_v1_TestMailRequest, callback: grpc.requestCallback<_taa_v1_TestMailResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Makes another node the leader. To be called on the leader.
    */
   TransferLeadership(argument: _taa_v1_TransferLeadershipRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_TransferLeadershipResponse__Output>): grpc.ClientUnaryCall;
@@ -399,6 +416,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   SubmitCommand: grpc.handleUnaryCall<_taa_v1_SubmitCommandRequest__Output, _taa_v1_SubmitCommandResponse>;
   
   /**
+   * Sends a test message from the called node through its mail server. Answers within 60 s, also if the message is not accepted.
+   */
+  TestMail: grpc.handleUnaryCall<_taa_v1_TestMailRequest__Output, _taa_v1_TestMailResponse>;
+  
+  /**
    * Makes another node the leader. To be called on the leader.
    */
   TransferLeadership: grpc.handleUnaryCall<_taa_v1_TransferLeadershipRequest__Output, _taa_v1_TransferLeadershipResponse>;
@@ -423,5 +445,6 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   ListWaitingOrders: MethodDefinition<_taa_v1_ListWaitingOrdersRequest, _taa_v1_ListWaitingOrdersResponse, _taa_v1_ListWaitingOrdersRequest__Output, _taa_v1_ListWaitingOrdersResponse__Output>
   PutDocument: MethodDefinition<_taa_v1_PutDocumentRequest, _taa_v1_PutDocumentResponse, _taa_v1_PutDocumentRequest__Output, _taa_v1_PutDocumentResponse__Output>
   SubmitCommand: MethodDefinition<_taa_v1_SubmitCommandRequest, _taa_v1_SubmitCommandResponse, _taa_v1_SubmitCommandRequest__Output, _taa_v1_SubmitCommandResponse__Output>
+  TestMail: MethodDefinition<_taa_v1_TestMailRequest, _taa_v1_TestMailResponse, _taa_v1_TestMailRequest__Output, _taa_v1_TestMailResponse__Output>
   TransferLeadership: MethodDefinition<_taa_v1_TransferLeadershipRequest, _taa_v1_TransferLeadershipResponse, _taa_v1_TransferLeadershipRequest__Output, _taa_v1_TransferLeadershipResponse__Output>
 }

@@ -10,6 +10,10 @@ export interface ListNoticesRequest {
    * At most so many; 1–1,000.
    */
   'count'?: (number);
+  /**
+   * Also say what has not reached the subscriber. The call then fails with CATCHING_UP while the node searches its log.
+   */
+  'withDeliveries'?: (boolean);
 }
 
 export interface ListNoticesRequest__Output {
@@ -21,4 +25,8 @@ export interface ListNoticesRequest__Output {
    * At most so many; 1–1,000.
    */
   'count': (number);
+  /**
+   * Also say what has not reached the subscriber. The call then fails with CATCHING_UP while the node searches its log.
+   */
+  'withDeliveries': (boolean);
 }

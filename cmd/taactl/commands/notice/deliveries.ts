@@ -1,0 +1,112 @@
+/** What `taactl subscriber show` says of deliveries: what waits and why, and what has never arrived. */
+
+import type { Contact } from '../../../../src/authority/subscriber-details.js';
+import { word } from '../../../../src/compliance/core/finding.js';
+import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
+
+type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
+
+export type ContactState = Readonly<Record<keyof Contact, string>> & {
+  /** Newest first. */
+  readonly waiting: readonly string[];
+  /** The newest result on record; null if there is none since the contacts were set. */
+  readonly last: Result | null;
+};
+
+/** `isWaiting`: it is still owed to a contact. `canResend`: it is still within the 30 days in which `--again` reaches it. */
+export type Undelivered = Result & Readonly<Record<'isWaiting' | 'canResend', boolean>>;
+
+export const contactStates = (
+  contacts: readonly Contact[],
+  waitingAt: (contact: number) => readonly string[],
+  { deliveries }: ListNoticesResponse__Output,
+): readonly ContactState[] =>
+  contacts.map(({ way, address }, i) => {
+    const found = deliveries?.latest.find(({ contact }) => contact === i);
+    const last =
+      found === undefined ? null : { notice: found.notice, outcome: found.outcome, reply: found.reply };
+    return { way, address, waiting: waitingAt(i), last };
+  });
+
+/** Null if the node is too old to say. */
+export const undeliveredNotices = (
+  { notices, deliveries }: ListNoticesResponse__Output,
+  contacts: readonly ContactState[],
+): readonly Undelivered[] | null =>
+  deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
+    ...{ notice, outcome, reply },
+    isWaiting: contacts.some(({ waiting }) => waiting.includes(notice)),
+    canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
+  })) ?? null;
+
+export const waitingText = (notices: readonly string[]): string =>
+  notices.length === 0 ? 'nothing waits' : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;
+
+/** "Nothing waits" alone would read as "all is well", so it is not said while a notice has not arrived. */
+export function contactText(
+  { address, waiting, last }: ContactState,
+  undelivered: readonly Undelivered[] | null,
+): string {
+  if (waiting.length > 0) {
+    const cause = last?.outcome === 'deferred' ? `; the last attempt failed: ${last.reply}` : '';
+    return `${address} (${waitingText(waiting)}${cause})`;
+  }
+  if (last?.outcome === 'refused') return `${address} (refused notice ${last.notice}: ${last.reply})`;
+  const isMissing = undelivered?.some(({ canResend }) => canResend) ?? false;
+  return `${address} (${isMissing ? 'has not received the notices below' : waitingText(waiting)})`;
+}
+
+const MAX_LISTED = 10;
+
+function undeliveredText({ notice, outcome, reply, isWaiting, canResend }: Undelivered): string {
+  if (outcome === 'lapsed') return `notice ${notice}, and any that waited before it: not sent within 30 days`;
+  const state = isWaiting
+    ? '; it still waits for a contact'
+    : canResend
+      ? ''
+      : '; it is too old to be sent again';
+  return `notice ${notice}: refused (${reply})${state}`;
+}
+
+/** The flags replace all contacts, so those that work are repeated. None are needed once the address has been corrected. */
+function newContacts(contacts: readonly ContactState[]): string {
+  if (contacts.length === 0) return ' --email ADDRESS';
+  const isRefusing = ({ last }: ContactState): boolean => last?.outcome === 'refused';
+  if (!contacts.some(isRefusing)) return '';
+  return contacts
+    .map((each) => ` --${each.way} ${isRefusing(each) ? 'ADDRESS' : word(each.address)}`)
+    .join('');
+}
+
+/** @param isOfSubscriber the reader cannot give orders */
+export function undeliveredFields(
+  {
+    subscriber,
+    contacts,
+    undelivered,
+  }: {
+    readonly subscriber: string;
+    readonly contacts: readonly ContactState[];
+    readonly undelivered: readonly Undelivered[] | null;
+  },
+  isOfSubscriber: boolean,
+): readonly (readonly [string, string])[] {
+  if (undelivered === null) return [['not arrived', 'unknown: the program of this node is too old to say']];
+  const earlier = undelivered.length - MAX_LISTED;
+  const lines = [
+    ...(earlier > 0 ? [`${earlier} earlier notices, which --output json lists`] : []),
+    ...undelivered.slice(-MAX_LISTED).map(undeliveredText),
+  ];
+  const fields = lines.map((line) => ['not arrived', line] as const);
+  const first = undelivered.find(({ canResend, isWaiting }) => canResend && !isWaiting);
+  if (first === undefined) return fields;
+  return [
+    ...fields,
+    isOfSubscriber
+      ? ['to read it', `taactl notice show ${first.notice}`]
+      : [
+          'to send again',
+          `taactl subscriber set ${word(subscriber)}${newContacts(contacts)} --again ${first.notice}`,
+        ],
+  ];
+}

@@ -1,0 +1,88 @@
+/** Tells the operator why notices wait: in the journal when a cause first appears, and in `taactl status` for as long as it lasts. */
+
+import type { Contact } from '../../authority/subscriber-details.js';
+import type { NoticeSent } from '../../authority/testimony.js';
+import type { Notifier } from '../../node/environment.js';
+import type { Failure } from './transport.js';
+
+export type Recipient = Pick<NoticeSent, 'subscriber' | 'contact' | 'notice'>;
+
+/** The last failure at a contact for which a notice waits. */
+export interface Waiting extends Recipient, Failure {
+  readonly way: Contact['way'];
+  /** The cause lies with the operator's mail server or proxy, so it is reported once for all contacts. */
+  readonly isOperatorFault: boolean;
+  /** Somebody has to act: the failure will not pass by itself, or has lasted too long. */
+  readonly isAlarming: boolean;
+}
+
+/** `taactl status` stays readable when a thousand contacts fail. */
+const MAX_WARNINGS = 5;
+
+const causeKey = ({ isOperatorFault, way, reply, subscriber, contact }: Waiting): string =>
+  JSON.stringify(isOperatorFault ? [way, reply] : [subscriber, contact, reply]);
+
+const sentence = ({ isOperatorFault, way, cause, notice, contact, subscriber }: Waiting): string =>
+  isOperatorFault
+    ? `notices by ${way} wait: ${cause}`
+    : `notice ${notice} waits for contact ${contact + 1} (${way}) of subscriber ${subscriber}: ${cause}`;
+
+export class DeliveryAlarms {
+  readonly #notifier: Notifier;
+  /** By cause. */
+  #current = new Map<string, Waiting>();
+  #isRaised = false;
+
+  constructor(notifier: Notifier) {
+    this.#notifier = notifier;
+  }
+
+  get warnings(): readonly string[] {
+    const rank = (waiting: Waiting): number =>
+      2 * Number(waiting.isOperatorFault) + Number(waiting.isAlarming);
+    const all = [...this.#current.values()].sort((a, b) => rank(b) - rank(a)).map(sentence);
+    const more = all.length - MAX_WARNINGS;
+    if (more <= 0) return all;
+    return [...all.slice(0, MAX_WARNINGS), `notices wait for ${more} more reasons, which the journal names`];
+  }
+
+  /** @param failing every contact whose last attempt failed */
+  update(failing: Iterable<Waiting>): void {
+    const before = this.#current;
+    this.#current = new Map();
+    for (const waiting of failing)
+      if (this.#current.get(causeKey(waiting))?.isAlarming !== true)
+        this.#current.set(causeKey(waiting), waiting);
+    for (const [key, waiting] of this.#current) {
+      const known = before.get(key);
+      if (known !== undefined && (known.isAlarming || !waiting.isAlarming)) continue;
+      const severity = waiting.isAlarming ? 'alarm' : 'warning';
+      this.#notifier.notify({ severity, code: 'NOTICES_WAIT', message: sentence(waiting) });
+      this.#isRaised ||= waiting.isAlarming;
+    }
+    if (![...this.#current.values()].some(({ isAlarming }) => isAlarming))
+      this.#callOff('the notices that raised this alarm no longer wait');
+  }
+
+  /** The node has lost the leadership. The new leader raises its own alarms. */
+  handOver(): void {
+    this.#current.clear();
+    this.#callOff('this node no longer leads; the new leader sends the notices that wait');
+  }
+
+  /** A permanent refusal is an alarm too: the subscriber has not been told, and nothing more is tried. */
+  refused({ subscriber, contact, notice }: Recipient, reply: string): void {
+    this.#notifier.notify({
+      severity: 'alarm',
+      code: 'NOTICE_REFUSED',
+      message:
+        `notice ${notice} was refused for contact ${contact + 1} of subscriber ${subscriber} (${reply}); correct the address with ` +
+        `taactl subscriber set ${subscriber}, and --again ${notice} sends it there`,
+    });
+  }
+
+  #callOff(message: string): void {
+    if (this.#isRaised) this.#notifier.notify({ severity: 'info', code: 'NOTICES_WAIT', message });
+    this.#isRaised = false;
+  }
+}

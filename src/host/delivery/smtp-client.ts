@@ -1,0 +1,124 @@
+/** Submits messages to the operator's mail server: connections, TLS, authentication and timeouts. */
+
+import { createRequire } from 'node:module';
+import { hostname } from 'node:os';
+import type * as Nodemailer from 'nodemailer';
+import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
+import { senderAddress, type OAuth2Config, type SmtpConfig } from '../notice-config.js';
+import { requestToken, type AccessToken } from './oauth2.js';
+import type { Variables } from './proxy.js';
+import { readAccount, readClientSecret, trustedRoots } from './secrets.js';
+
+/** RFC 5321 §4.5.3.2.1. Nodemailer counts the connection and the TLS handshake into this time. */
+const GREETING_TIMEOUT_MS = 5 * 60_000;
+/**
+ * RFC 5321 §4.5.3.2.6, for the reply to the final dot. The server may have accepted the message by then, so a client that gives up
+ * earlier delivers it again with every attempt. Nodemailer has one timeout for all replies; the RFC's other minimums are shorter.
+ */
+const REPLY_TIMEOUT_MS = 10 * 60_000;
+
+export type Mail = Pick<
+  Nodemailer.SendMailOptions,
+  'subject' | 'text' | 'attachments' | 'messageId' | 'signal'
+> & {
+  readonly to: string;
+  readonly headers?: Readonly<Record<string, string>>;
+};
+
+interface Pool {
+  readonly mailer: ReturnType<typeof createMailer>;
+  /** Messages that are queued or being sent. */
+  pending: number;
+}
+
+export class SmtpClient {
+  readonly #config: SmtpConfig;
+  readonly #variables: Variables;
+  #pool: Pool | null = null;
+
+  /** @param variables may name a proxy for the token endpoint */
+  constructor(config: SmtpConfig, variables: Variables = process.env) {
+    this.#config = config;
+    this.#variables = variables;
+  }
+
+  /** Resolves with the server's reply to the message. Rejects with an error that `classifySmtpError` explains. */
+  async send({ to, headers, ...mail }: Mail): Promise<string> {
+    const pool = (this.#pool ??= { mailer: createMailer(this.#config, this.#variables), pending: 0 });
+    pool.pending += 1;
+    try {
+      const { response } = await pool.mailer.sendMail({
+        ...mail,
+        from: this.#config.sender,
+        to: { name: '', address: to },
+        // Lines keep their length, and no server on the way changes them.
+        textEncoding: 'base64',
+        headers: { 'Auto-Submitted': 'auto-generated', ...headers },
+        disableFileAccess: true,
+        disableUrlAccess: true,
+      });
+      return response;
+    } finally {
+      pool.pending -= 1;
+      if (pool !== this.#pool && pool.pending === 0) pool.mailer.close();
+    }
+  }
+
+  /** Ends the connections once their messages are sent. A later message reads the files again, and gets a new access token. */
+  close(): void {
+    if (this.#pool?.pending === 0) this.#pool.mailer.close();
+    this.#pool = null;
+  }
+}
+
+/**
+ * The name after EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one. For a host name without a dot nodemailer would send `[127.0.0.1]`,
+ * which Google's relay refuses.
+ */
+export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()): string =>
+  greeting ?? (host.includes('.') ? host : senderAddress(sender).replace(/^.*@/, ''));
+
+function createMailer(config: SmtpConfig, variables: Variables) {
+  const { server, tls, accountFile, oauth2 } = config;
+  const ca = trustedRoots(config.ca);
+  // Loaded only now: it would take a tenth of the start of every node.
+  const { createTransport } = createRequire(import.meta.url)('nodemailer') as typeof Nodemailer;
+  return createTransport({
+    pool: true,
+    // Microsoft 365 allows three for each mailbox, and `taactl notice test` needs one.
+    maxConnections: 2,
+    ...server,
+    name: greetingOf(config),
+    secure: tls === 'implicit',
+    requireTLS: tls === 'starttls',
+    ignoreTLS: tls === 'none',
+    tls: { ca },
+    ...(accountFile !== null && { auth: readAccount(accountFile) }),
+    ...(oauth2 !== null && {
+      auth: { type: 'OAuth2', user: oauth2.user, provisionCallback: tokenSource(oauth2, ca, variables) },
+    }),
+    connectionTimeout: GREETING_TIMEOUT_MS,
+    greetingTimeout: GREETING_TIMEOUT_MS,
+    socketTimeout: REPLY_TIMEOUT_MS,
+  });
+}
+
+/** Nodemailer asks for a token for each connection, and with `renew` after the server has rejected one. */
+function tokenSource(
+  config: OAuth2Config,
+  ca: string[] | undefined,
+  variables: Variables,
+): XOAuth2ProvisionCallback {
+  const secret = readClientSecret(config.clientSecretFile);
+  let cached = { token: '', until: 0 };
+  return (_user, renew, done) => {
+    if (!renew && performance.now() < cached.until) {
+      done(null, cached.token);
+      return;
+    }
+    requestToken(config, secret, { ca, variables }).then(({ token, reusableMs }: AccessToken) => {
+      cached = { token, until: performance.now() + reusableMs };
+      done(null, token);
+    }, done);
+  };
+}

@@ -1,0 +1,49 @@
+/** The interface between the dispatcher and the transports that send notices: SMTP and webhooks. */
+
+import type { Language } from '../../authority/subscriber-details.js';
+import type { Letter } from '../../node/letters.js';
+
+/** Why an attempt failed. */
+export interface Failure {
+  /** For the audit log, which cannot be erased: at most 32 characters, and never an address. Example: `451 4.7.1`. */
+  readonly reply: string;
+  /** For the journal and `taactl status`: the server's or the system's own words, and the remedy if one is known. */
+  readonly cause: string;
+}
+
+/** The result of one attempt to send one notice to one contact. */
+export type Attempt =
+  /** The server has accepted the message. `reply` has its status codes. */
+  | { readonly kind: 'delivered'; readonly reply: string }
+  /** This recipient is refused permanently. No other failure ends the attempts. */
+  | { readonly kind: 'refused'; readonly reply: string }
+  /** A failure that may pass by itself. `retryAfterMs` is how long the server asked us to wait. */
+  | ({ readonly kind: 'deferred'; readonly retryAfterMs?: number | undefined } & Failure)
+  /** The operator's own mail server or proxy rejects this message until somebody acts. Other messages may pass. */
+  | ({ readonly kind: 'blocked' } & Failure)
+  /** The transport can send to nobody. `isPermanent`: it stays so until somebody acts. */
+  | ({ readonly kind: 'unavailable'; readonly isPermanent: boolean } & Failure);
+
+export interface Attachment {
+  readonly name: string;
+  /** Media type. */
+  readonly type: string;
+  readonly bytes: Uint8Array;
+}
+
+export interface Envelope {
+  readonly letter: Letter;
+  readonly subscriber: string;
+  /** Hexadecimal hash of the subscriber's details. It is salted, so every `taactl subscriber set` changes it. */
+  readonly details: string;
+  readonly address: string;
+  readonly language: Language;
+  /** Only e-mail has any. */
+  readonly files: readonly Attachment[];
+}
+
+export interface Transport {
+  /** Never rejects. */
+  send(envelope: Envelope): Promise<Attempt>;
+  close(): void;
+}

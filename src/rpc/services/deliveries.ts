@@ -1,0 +1,30 @@
+/** The part of a ListNotices response that says what has not reached a subscriber. Operators and the subscriber get the same. */
+
+import { hexOf } from '../../base/bytes.js';
+import type { DeliveryResult } from '../../history/deliveries.js';
+import type { ListNoticesResponse } from '../../wire/gen/taa/v1/ListNoticesResponse.js';
+import type { NodeDoors } from '../doors.js';
+
+/** Keeps the response small for a subscriber whose only address has been wrong for years. */
+const MAX_UNDELIVERED = 1_000;
+
+const toProto = ({ notice, contact, outcome, reply }: DeliveryResult) => ({
+  notice,
+  contact,
+  outcome,
+  reply,
+});
+
+export async function deliveriesTo(
+  { admin, holdings }: Pick<NodeDoors, 'admin' | 'holdings'>,
+  subscriber: string,
+): Promise<Pick<ListNoticesResponse, 'deliveries'>> {
+  const details = admin.subscribers().find(({ id }) => id === subscriber)?.details ?? new Uint8Array(0);
+  const { latest, undelivered } = await holdings.deliveries(subscriber, hexOf(details));
+  return {
+    deliveries: {
+      latest: latest.map(toProto),
+      undelivered: undelivered.slice(-MAX_UNDELIVERED).map(toProto),
+    },
+  };
+}
