@@ -283,6 +283,8 @@ export class DirectoryAudit {
       const refused = checks.inspectBody(hash, body.bytes);
       if (refused !== null) this.#find(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
     }
+    for (const { leaf, detail } of checks.finalFaults())
+      this.#find(damage('leafRefused', `leaf ${leaf}`, detail));
     this.#findings.push(...bodiesLeftOut(checks));
   }
 

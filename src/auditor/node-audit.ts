@@ -154,6 +154,8 @@ class NodeAudit {
       const refused = body === null ? null : this.#checks.inspectBody(hash, body);
       if (refused !== null) this.#find(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
     }
+    for (const { leaf, detail } of this.#checks.finalFaults())
+      this.#find(damage('leafRefused', `leaf ${leaf}`, detail));
     this.#findings.push(...bodiesLeftOut(this.#checks));
   }
 

@@ -30,6 +30,7 @@ import type { RecoveredBoundary } from '../verify/membership-chain.js';
 import { verifyStatement } from '../verify/signed-statement.js';
 import type { TimeAuditStatement } from '../verify/statement.js';
 import { DevicesInLog } from './devices-in-log.js';
+import { DoubtChecks, type LeafFault } from './doubt-checks.js';
 import { IssuersInLog } from './issuers-in-log.js';
 import { MembersInLog } from './members-in-log.js';
 import { StandingsInLog } from './standings-in-log.js';
@@ -90,6 +91,7 @@ export class RecordChecks {
   readonly #standings: StandingsInLog;
   readonly #orders: OrdersInLog;
   readonly #recoveries: RecoveriesInLog;
+  readonly #doubts: DoubtChecks;
   readonly #register = new RegisterInLog();
   readonly #issuers = new IssuersInLog();
   readonly #alarming: AlarmingRecord[] = [];
@@ -111,6 +113,7 @@ export class RecordChecks {
     this.#standings = new StandingsInLog(genesis);
     this.#orders = new OrdersInLog(genesis);
     this.#recoveries = new RecoveriesInLog(genesis);
+    this.#doubts = new DoubtChecks(genesis);
     this.#certificateVerifier = rememberingVerifier(nodeVerifier);
     const { leaves } = birthAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
     this.#first = leaves[0] as Uint8Array;
@@ -153,7 +156,8 @@ export class RecordChecks {
     this.#followErasures(type, map);
     const overdue = this.#isWhole ? this.#overdue(map) : null;
     const signed = this.#isWhole ? this.#signed(index, type, map) : null;
-    return this.#audited(index, leaf, type, map) ?? signed ?? overdue;
+    const doubted = this.#isWhole ? this.#doubts.inspect(index, leaf, map) : null;
+    return this.#audited(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
   }
 
   /** An audit that has no outcome though its deadline has passed. */
@@ -185,7 +189,12 @@ export class RecordChecks {
 
   /** Checks a detached body that was read. @returns the leaf that it contradicts, and how; or null */
   inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
-    return this.#orders.inspectBody(hash, body);
+    return this.#orders.inspectBody(hash, body) ?? this.#doubts.inspectBody(hash, body);
+  }
+
+  /** What shows only after all records and all bodies were inspected. */
+  finalFaults(): readonly LeafFault[] {
+    return this.#isWhole ? this.#doubts.faults() : [];
   }
 
   #audited(index: LeafIndex, leaf: Uint8Array, type: string, map: CborMap): string | null {

@@ -10,8 +10,8 @@ export type RecordJson =
   string | boolean | null | readonly RecordJson[] | { readonly [key: string]: RecordJson };
 export type RecordView = Readonly<Record<string, RecordJson>>;
 
-/** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` has the last. */
-export const bodyFields = ['details', 'statementHash', 'evidence'] as const;
+/** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` and `doubtRoot` have one of the others. */
+export const bodyFields = ['details', 'statementHash', 'evidence', 'lists'] as const;
 
 /** Null when the leaf is no map of the CBOR profile. */
 export function viewRecord(leaf: Uint8Array): RecordView | null {

@@ -16,6 +16,7 @@ import type { MembershipStep } from '../verify/membership-chain.js';
 import type { FormerMember, Member, Membership } from '../verify/membership.js';
 import type { RecoveryView } from './recovery/history.js';
 import type { RegisterState } from './register-state.js';
+import type { DoubtState } from './doubts.js';
 import type { ReportsState } from './reports.js';
 import type { People } from '../verify/people.js';
 import type {
@@ -220,6 +221,8 @@ export interface Authority {
   register(): RegisterState;
   /** Monthly reports on record. To be read only. */
   reports(): ReportsState;
+  /** Empty before version 7. */
+  doubts(): DoubtState;
   /** By node. */
   backups(): ReadonlyMap<string, LastBackup>;
   people(): People;

@@ -325,6 +325,10 @@ class StateMachine implements Authority {
     return this.#state.people.known;
   }
 
+  doubts(): State['doubts'] {
+    return this.#state.doubts;
+  }
+
   backups(): State['backups'] {
     return this.#state.backups;
   }

@@ -3,6 +3,7 @@
 import { taiNs } from '../time/types.js';
 import { genesisDocument, genesisHash, type Genesis } from '../verify/genesis.js';
 import { membershipOfGenesis } from '../verify/membership.js';
+import { bornDoubts } from './doubts.js';
 import { AuthorityError, newerVersion, olderVersion } from './errors.js';
 import { bornMembers } from './members.js';
 import { emptyOutbox } from './outbox.js';
@@ -43,6 +44,7 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     outbox: emptyOutbox(),
     reports: bornReports(),
     spentKeys: new Map(),
+    doubts: bornDoubts,
     backups: new Map(),
     interruptions: [],
     recoveries: [],

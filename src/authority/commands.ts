@@ -12,7 +12,7 @@ import { decodeMap, parse, readMap, type CborReader } from '../base/cbor-reader.
 import type { TaiNs } from '../time/types.js';
 import { maxBodyOf } from './file-rules.js';
 import { needsSeal, openSeal, type Opened } from './seal.js';
-import { testimonyKinds, testimonySince6, type Testimony } from './testimony.js';
+import { testimonyKinds, testimonySince6, testimonySince7, type Testimony } from './testimony.js';
 import { testimonyBody } from './testimony-body.js';
 import { readTestimony } from './testimony-reading.js';
 import { readInstant } from './testimony-values.js';
@@ -83,7 +83,8 @@ export type DecodedCommand =
 
 const envelopeVersion = 1;
 const kinds = [...testimonyKinds, 'signed'] as const;
-const kindsOf5 = kinds.filter((kind) => !(testimonySince6 as readonly string[]).includes(kind));
+const kindsOf6 = kinds.filter((kind) => !(testimonySince7 as readonly string[]).includes(kind));
+const kindsOf5 = kindsOf6.filter((kind) => !(testimonySince6 as readonly string[]).includes(kind));
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
 
 /** @throws CborError for a value that CBOR cannot carry, such as a lone surrogate */
@@ -132,7 +133,7 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
         const node = reader.text('node', { min: 1, max: 64 });
         const nonce = reader.bytes('nonce', { length: 16 });
         seen = { node, nonce, kind: '' };
-        const kind = reader.oneOf('kind', version < 6 ? kindsOf5 : kinds);
+        const kind = reader.oneOf('kind', version < 6 ? kindsOf5 : version < 7 ? kindsOf6 : kinds);
         seen = { node, nonce, kind };
         const command =
           kind === 'signed'

@@ -2,6 +2,7 @@
 
 import { taiNs, NS_PER_S } from '../time/types.js';
 import { compareKeys } from '../base/cbor.js';
+import { recordDailyDoubtRoot } from './doubts.js';
 import { accept, type CommandOutcome } from './refusals.js';
 import { recordLapsed } from './lapsed-notices.js';
 import { lapseNotices } from './outbox.js';
@@ -51,6 +52,7 @@ export function closeMinute(turn: Turn): void {
     turn.record('accessDenied', { identity, reason, count: suppressed, summary: true, since });
   }
   state.denials.clear();
+  recordDailyDoubtRoot(turn, state.minute * MINUTE);
   state.minute = minute;
   forgetExpired(state.statements, time);
   if (state.people.waiting.size > 0) lapseWaiting(turn);

@@ -5,6 +5,7 @@ import { backupMade } from './backups.js';
 import { acknowledgeStop, closeSession, openSession } from './clients.js';
 import type { Command } from './commands.js';
 import { applyDenied } from './denials.js';
+import { renewDoubtRoot } from './doubts.js';
 import { leapCheck } from './leap.js';
 import { attestMembership } from './member-changes.js';
 import { knownMember } from './members.js';
@@ -87,6 +88,8 @@ export function dispatch(turn: Turn, command: Command): CommandOutcome {
       return applyReportDerived(turn, command);
     case 'membershipAttested':
       return attestMembership(turn, command);
+    case 'doubtRoot':
+      return renewDoubtRoot(turn);
     case 'checkpoint':
     case 'stateDigest': // the state was taken before: see authority.ts
       return accept(null);

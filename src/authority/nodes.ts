@@ -3,6 +3,7 @@
 import { sha256 } from '../base/crypto.js';
 import { personNamed } from '../verify/people.js';
 import { voidForClock, voidForRun } from './audits.js';
+import { noteDoubts } from './doubts.js';
 import { nodeReportBody } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from './refusals.js';
 import type { Testimony } from './testimony.js';
@@ -44,6 +45,7 @@ export function clockTransition(turn: Turn, command: Of<'clockTransition'>): Com
   });
   voidForClock(turn, to);
   clockBecame(turn, to, leaf);
+  noteDoubts(turn, leaf);
   return accept(leaf);
 }
 

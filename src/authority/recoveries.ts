@@ -9,6 +9,7 @@ import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { recoveredMembership } from '../verify/membership-chain.js';
 import { personNamed } from '../verify/people.js';
 import { decodeRecovery, decodeRecoveryOrder, signaturesBody } from '../verify/recovery.js';
+import { noteDoubts } from './doubts.js';
 import { currentMembership, policyAt } from './members.js';
 import { tell } from './outbox.js';
 import type { Recovery } from './recovery/history.js';
@@ -73,6 +74,7 @@ export function applyRecovery(
   };
   turn.events.push({ kind: 'membershipChanged' });
   if (restart !== null) restrictAfter(turn, { ...restart, leaf, lostFrom: turn.time });
+  noteDoubts(turn, leaf);
   return accept(leaf);
 }
 

@@ -115,6 +115,8 @@ export const refusalReasons = {
   DOCUMENT_UNKNOWN: 'No record names such a document, or it was erased already.',
   TOO_MANY_PEOPLE: 'As many people, keys or appointments are registered as are allowed.',
   SUBSCRIBER_UNKNOWN: 'No device is registered for this subscriber.',
+  DOUBT_UNKNOWN: 'The cluster keeps no doubt with this number; taactl doubt list shows them.',
+  DOUBT_NOT_ALLOWED: 'A doubt cannot be entered, corrected or withdrawn like this.',
   REPORT_NOT_DUE: 'The month is not over yet, or so long ago that its reports stay as they are.',
   REPORT_MADE: 'There is a report of this number already, or the one before it waits to be confirmed.',
   REPORT_OUTDATED: 'The report was not derived from a log that holds the one before it.',

@@ -38,6 +38,7 @@ const unsealed: readonly Command['kind'][] = [
   'recovery',
   'checkpoint',
   'stateDigest',
+  'doubtRoot',
   'labAppend',
 ];
 

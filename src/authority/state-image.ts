@@ -13,6 +13,7 @@ import { membershipOfGenesis } from '../verify/membership.js';
 import { readSignedOrder } from '../verify/orders.js';
 import { earliestDeadline } from './audits.js';
 import { auditBody, deviceBody, readAudit, readDevice } from './devices-image.js';
+import { bornDoubts, doubtStateBody, readDoubtState } from './doubts.js';
 import { AuthorityError, malformedState, olderVersion } from './errors.js';
 import { asMap, leafOrNull, orNull, readMapOf } from './image-reading.js';
 import { isBorn, membersBody, peopleBody, readMembers, readPeople } from './members-image.js';
@@ -86,6 +87,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     interruptions: state.interruptions.length === 0 ? undefined : state.interruptions.map(interruptionBody),
     waiting: state.people.waiting.size === 0 ? undefined : mapped(state.people.waiting, waitingBody),
     spentKeys: spentKeysBody(state.spentKeys),
+    doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
     recoveries: recoveriesBody(state.recoveries),
     uncovered: state.uncovered,
@@ -185,6 +187,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     outbox: reader.optionalMap('outbox', readOutbox) ?? emptyOutbox(),
     reports: reader.optionalMap('reports', readReports) ?? bornReports(),
     spentKeys: reader.has('spentKeys') ? readSpentKeys(reader.value('spentKeys')) : new Map<string, never>(),
+    doubts: (version < 7 ? undefined : reader.optionalMap('doubts', readDoubtState)) ?? bornDoubts,
     backups: reader.has('backups') ? readBackups(reader.value('backups')) : new Map<string, never>(),
     interruptions: reader.has('interruptions')
       ? reader.maps('interruptions', readInterruption, MAX_INTERRUPTIONS)

@@ -9,6 +9,7 @@ import type { TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
 import type { Backups } from './backups.js';
+import type { DoubtState } from './doubts.js';
 import type { MembersState } from './members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
 import type { Outbox } from './outbox.js';
@@ -139,6 +140,7 @@ export interface State {
   readonly outbox: Outbox;
   readonly reports: ReportsState;
   spentKeys: SpentKeys;
+  doubts: DoubtState;
   readonly backups: Backups;
   /** Of the service: planned, in force or final, in the order in which they changed. */
   interruptions: readonly Interruption[];

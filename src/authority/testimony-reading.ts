@@ -171,6 +171,7 @@ const readers: {
     ...(version < 7 || !reader.has('at') ? {} : { at: readInstant(reader, 'at') }),
   }),
   checkpoint: () => ({ kind: 'checkpoint' }),
+  doubtRoot: () => ({ kind: 'doubtRoot' }),
   stateDigest: () => ({ kind: 'stateDigest' }),
   labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),
 };

@@ -170,6 +170,8 @@ export type Testimony =
   | { readonly kind: 'checkpoint' }
   /** Records the digest of the state as it was before this entry. */
   | { readonly kind: 'stateDigest' }
+  /** Has the root of the lists of doubts recorded with the present time. */
+  | { readonly kind: 'doubtRoot' }
   /** Laboratories only: each item becomes a record of its own. */
   | { readonly kind: 'labAppend'; readonly items: readonly Uint8Array[] };
 
@@ -236,6 +238,7 @@ export const testimonyKinds = [
   'checkpoint',
   'stateDigest',
   'labAppend',
+  'doubtRoot',
 ] as const satisfies readonly TestimonyKind[];
 
 /** Those that version 5 of the state machine does not know. */
@@ -249,6 +252,9 @@ export const testimonySince6: readonly TestimonyKind[] = [
   'report',
   'reportDerived',
 ];
+
+/** Those that version 6 does not know either. */
+export const testimonySince7: readonly TestimonyKind[] = ['doubtRoot'];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

@@ -28,6 +28,7 @@ import { lastResultsOf } from './device-counts.js';
 import type { DiskWatch } from './disk-space.js';
 import { Holdings } from './holdings.js';
 import { LabAppends } from './lab-appends.js';
+import { ServedDoubts } from './served-doubts.js';
 import { noticesOf } from './served-notices.js';
 import { nodeStatus } from './node-status.js';
 import type { PeerWatch } from './peer-watch.js';
@@ -78,6 +79,7 @@ export class ServedNode {
       log,
       history: options.history,
       holdings: new Holdings(log, options.history),
+      doubts: new ServedDoubts(core, log),
       admin: this.#admin(),
       register: this.#register,
       lab: core.options.genesis.lab

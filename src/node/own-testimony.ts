@@ -274,6 +274,11 @@ export class Testimony {
     this.#propose({ kind: 'stateDigest' }, PATIENCE, nobody);
   }
 
+  /** Known to state machine version 7 only. The caller goes on with the last root if this takes too long. */
+  doubtRoot(done: Done): void {
+    this.#propose({ kind: 'doubtRoot' }, PATIENCE, done);
+  }
+
   labAppend(items: readonly Uint8Array[], done: Done): void {
     this.#propose({ kind: 'labAppend', items }, PATIENCE, done);
   }

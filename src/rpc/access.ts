@@ -2,7 +2,7 @@
  * Who may call what: method × listener × role. What is not listed is refused. docs/access.md is made from it.
  *
  * A client can read only what contains no data of other clients: checkpoints, consistency proofs, tiles of hashes, and the
- * receipts of its own device (checked in log-service.ts). The people of subscribers have a service of their own, and no call of another
+ * receipts and doubts of its own device (checked in log-service.ts). The people of subscribers have a service of their own, and no call of another
  * one: what it answers is narrowed to their subscriber (subscriber-service.ts).
  */
 
@@ -42,6 +42,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.LogService/GetConsistencyProof': clients,
     '/taa.v1.LogService/GetTile': clients,
     '/taa.v1.LogService/GetReceipt': clients,
+    '/taa.v1.LogService/GetDoubts': clients,
     '/taa.v1.ReportService/ListReports': [...clients, ...subscribers],
     '/taa.v1.ReportService/GetReport': [...clients, ...subscribers],
     '/taa.v1.SubscriberService/GetStatus': subscribers,
@@ -61,6 +62,8 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.SubscriberService/GetCheckpoint': subscribers,
     '/taa.v1.SubscriberService/GetReceipt': subscribers,
     '/taa.v1.SubscriberService/GetBody': subscribers,
+    '/taa.v1.SubscriberService/GetDoubts': subscribers,
+    '/taa.v1.SubscriberService/ListDoubts': subscribers,
   },
   administration: {
     ...common,
@@ -96,6 +99,8 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.LogService/GetTile': people,
     '/taa.v1.LogService/GetBody': people,
     '/taa.v1.LogService/GetReceipt': people,
+    '/taa.v1.LogService/GetDoubts': people,
+    '/taa.v1.LogService/ListDoubts': people,
     '/taa.v1.LogService/Tail': people,
     '/taa.v1.LabService/Append': ['admin', 'operator'],
   },
@@ -111,6 +116,8 @@ export const tellsOfOthers: ReadonlySet<string> = new Set([
   '/taa.v1.LogService/GetInclusionProof',
   '/taa.v1.LogService/GetBody',
   '/taa.v1.LogService/GetReceipt',
+  '/taa.v1.LogService/GetDoubts',
+  '/taa.v1.LogService/ListDoubts',
   '/taa.v1.LogService/Tail',
 ]);
 

@@ -26,6 +26,7 @@ import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResp
 import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
+import type { DoubtSource } from './doubts.js';
 
 /** Who is calling, as proven by the TLS handshake. */
 export interface Caller {
@@ -197,6 +198,7 @@ export interface NodeDoors {
   readonly log: LogDoor;
   readonly history: HistoryDoor;
   readonly holdings: HoldingsDoor;
+  readonly doubts: DoubtSource;
   readonly admin: AdminDoor;
   readonly register: RegisterDoor;
   /** Null unless the genesis says that this cluster is a laboratory. */

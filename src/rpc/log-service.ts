@@ -10,6 +10,7 @@ import type { TailRequest__Output } from '../wire/gen/taa/v1/TailRequest.js';
 import type { TailResponse } from '../wire/gen/taa/v1/TailResponse.js';
 import { MalformedMessage } from '../wire/malformed.js';
 import type { Caller, LogDoor, NodeDoors } from './doors.js';
+import { listDoubts } from './doubts.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Guard } from './guard.js';
 import { serverStream, unary, type Unreadable } from './handlers.js';
@@ -23,7 +24,7 @@ const TAIL_BATCH = 256;
 /** Highest level of tiles in a tree of 2^53 leaves. */
 const MAX_LEVEL = 6;
 
-export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin'>, guard: Guard) {
+export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin' | 'doubts'>, guard: Guard) {
   const { log } = doors;
   const answers = unary<LogServiceDefinition>(guard, {
     GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
@@ -67,6 +68,14 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin'>, guard: Guar
       if (caller.role === 'client') requireOwnDevice(doors, device, caller);
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
     },
+
+    GetDoubts: async (request, caller, signal) => {
+      const device = textOf('device', request.device, 128);
+      if (caller.role === 'client') requireOwnDevice(doors, device, caller);
+      return { file: await doors.doubts.file(device, signal) };
+    },
+
+    ListDoubts: () => listDoubts(doors.doubts),
   });
   return {
     ...answers,

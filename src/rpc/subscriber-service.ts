@@ -17,6 +17,7 @@ import type { SubscriberServiceDefinition } from '../wire/gen/taa/v1/SubscriberS
 import { clientToProto, subscriberToProto } from './admin-service.js';
 import { Asker, notTheirs } from './asker.js';
 import type { Caller, ClockMessage, NodeDoors } from './doors.js';
+import { listDoubts } from './doubts.js';
 import type { Guard } from './guard.js';
 import { unary } from './handlers.js';
 import { checkpointAsked } from './log-service.js';
@@ -108,6 +109,18 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
       const device = textOf('device', request.device, 128);
       asker.requireDevice(device);
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
+    }),
+
+    // It waits for consensus and a checkpoint, and must not hold up the turns of others meanwhile.
+    GetDoubts: async (request, caller, signal) => {
+      const device = textOf('device', request.device, 128);
+      new Asker(admin, caller).requireDevice(device);
+      return { file: await doors.doubts.file(device, signal) };
+    },
+
+    ListDoubts: inTurn((_request, asker) => {
+      const own = new Set(asker.devices().map(({ device }) => device.id));
+      return listDoubts(doors.doubts, (device) => own.has(device));
     }),
 
     GetBody: inTurn(async (request, asker) => {

@@ -9,10 +9,11 @@ import type { CborReader, LengthBounds } from '../base/cbor-reader.js';
 export interface Field<T> {
   /** Checks only type and length: whether the value is allowed, the effect of the order decides. @throws CborError */
   readonly read: (reader: CborReader, key: string) => T;
-  readonly write: (value: T) => CborInput;
+  /** Undefined leaves the key out. */
+  readonly write: (value: T) => CborInput | undefined;
 }
 
-export type Fields<V> = { readonly [K in keyof V]: Field<V[K]> };
+export type Fields<V> = { readonly [K in keyof Required<V>]: Field<V[K]> };
 
 /** An order by its name on the wire. */
 export interface OrderFormat<N extends string, V> {
@@ -38,7 +39,11 @@ export function orderFormat<const N extends string, V extends object>(
     read: (body) => ({
       command,
       // `fromEntries` forgets which value belongs to which key.
-      ...(Object.fromEntries(keys.map((key) => [key, fields[key].read(body, key)])) as V),
+      ...(Object.fromEntries(
+        keys
+          .map((key) => [key, fields[key].read(body, key)] as const)
+          .filter(([, value]) => value !== undefined),
+      ) as V),
     }),
     write: (order) => Object.fromEntries(keys.map((key) => [key, fields[key].write(order[key])])),
   };
@@ -71,6 +76,12 @@ export const oneOf = <const T extends string>(values: readonly T[]): Field<T> =>
 export const orNull = <T>({ read, write }: Field<T>): Field<T | null> => ({
   read: (reader, key) => (reader.value(key) === null ? null : read(reader, key)),
   write: (value) => (value === null ? null : write(value)),
+});
+
+/** For a field that a later state machine version adds to an order: without it, the statement is the same as before. */
+export const optional = <T>({ read, write }: Field<T>): Field<T | undefined> => ({
+  read: (reader, key) => (reader.has(key) ? read(reader, key) : undefined),
+  write: (value) => (value === undefined ? undefined : write(value)),
 });
 
 /** DER SubjectPublicKeyInfo. */

@@ -11,7 +11,7 @@ import { decodeCommand, encodeCommand } from '../../src/authority/commands.js';
 import { recordCatalogue } from '../../src/authority/records.js';
 import { openSeal } from '../../src/authority/seal.js';
 import { SUPPORTED_VERSION } from '../../src/authority/state.js';
-import { testimonyKinds, testimonySince6 } from '../../src/authority/testimony.js';
+import { testimonyKinds, testimonySince6, testimonySince7 } from '../../src/authority/testimony.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../src/verify/recovery.js';
 import { fixture } from '../verify/fixtures.js';
@@ -56,7 +56,7 @@ test('golden commands decode and encode to the same bytes', (t) => {
   }
   t.deepEqual(
     [...testimonyKinds, 'signed'].filter((kind) => !kinds.has(kind)),
-    testimonySince6,
+    [...testimonySince6, ...testimonySince7],
   );
 });
 

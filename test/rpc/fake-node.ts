@@ -125,6 +125,7 @@ export function fakeNode(lab: LabDoor | null = null): FakeNode {
         bodies: () => Promise.resolve([]),
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),
       },
+      doubts: { known: () => null, file: (id) => Promise.resolve(Buffer.from(`doubts of ${id}`)) },
       register: {
         entries: () => Promise.resolve([]),
         documents: () => Promise.resolve([]),

@@ -130,6 +130,9 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
       own: [[{ device, sequence: 1 }, device]],
       others: ['d-0', rivalDevice].map((id) => ({ device: id, sequence: 1 })),
     },
+    // test/rpc/doubts.test.ts looks at what these two answers hold.
+    GetDoubts: { own: [[{ device }, device]], others: ['d-0', rivalDevice].map((id) => ({ device: id })) },
+    ListDoubts: { own: [[{}, '']] },
     GetBody: {
       own: [
         [{ hash: sha256(bytesOf('contacts of s-1')) }, 'a body'],
@@ -152,6 +155,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
   ),
   'taa.v1.LogService': refused(
     'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
+    'GetDoubts ListDoubts',
   ),
   'taa.v1.TimeService': refused('GetTime Session'),
   'taa.v1.LabService': refused('Append'),

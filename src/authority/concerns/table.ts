@@ -52,6 +52,9 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   entryChanged: ['incident'],
   entryClosed: ['incident'],
   recovery: ['recordsLost', 'doubt'],
+  doubtCorrected: ['doubt'],
+  doubtWithdrawn: ['doubt'],
+  doubtsEntered: ['doubt'],
   deregistration: ['stop', 'keySuspended', 'hold'],
 
   // These cause no doubt, but they say who had a stolen key and from when the state machine keeps doubts.
@@ -106,6 +109,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   sitePreference: NOBODY,
   person: NOBODY,
   keyDestroyed: NOBODY,
+  doubtRoot: NOBODY,
   membershipChanged: NOBODY,
   membershipAttested: NOBODY,
   membershipAnomaly: NOBODY,

@@ -1,41 +1,80 @@
 import { equalBytes } from '../../base/bytes.js';
+import type { CborObject } from '../../base/cbor.js';
+import { asText } from '../../base/cbor-reader.js';
+import { EVERYBODY } from '../../register/entry.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { ed25519Spki } from '../../verify/checkpoint-policy.js';
-import { orderFormat, orNull, reason, spki, type Field } from '../../verify/order-fields.js';
+import { DOUBTS_VERSION, type KeyUses } from '../../verify/doubts/causes.js';
+import { optional, orderFormat, orNull, reason, spki, type Field } from '../../verify/order-fields.js';
 import { canPublish, majorityOf, votersOf, type Member, type Membership } from '../../verify/membership.js';
 import { personWith } from '../../verify/people.js';
+import { noteDoubts } from '../doubts.js';
 import { viewOf } from '../members.js';
 import { tell } from '../outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { openIncident } from '../register.js';
 import { isSpent, keyDigest, MAX_SPENT_KEYS, spendKey } from '../spent-keys.js';
 import type { State } from '../state.js';
+import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 
-const instant: Field<TaiNs> = {
-  read: (reader, key) => taiNs(reader.int64(key)),
-  write: (value) => value,
+/** So many ids fit into a statement. The doubt about a unit of more devices is entered by `enterDoubts`. */
+export const MAX_UNIT_DEVICES = 256;
+
+const usesBody = ({ units, node, retired }: KeyUses): CborObject => ({
+  units,
+  node: node ?? undefined,
+  retired: retired ?? undefined,
+});
+
+const keyUses: Field<KeyUses> = {
+  read: (reader, key) =>
+    reader.map(key, (uses) => ({
+      units: uses.array('units', (value, path) => asText(value, { min: 1, max: 64 }, path), MAX_UNIT_DEVICES),
+      node: uses.optionalText('node', { min: 1, max: 64 }) ?? null,
+      retired: uses.has('retired') ? taiNs(uses.int64('retired')) : null,
+    })),
+  write: usesBody,
 };
+
+export interface KeyReport {
+  readonly spki: Uint8Array;
+  /** Since when somebody else may have had it; null: nobody knows. */
+  readonly since: TaiNs | null;
+  /** What the signer read in the log. `taactl audit verify` checks it. */
+  readonly uses?: KeyUses | undefined;
+  readonly reason: string;
+}
 
 /**
  * Somebody else may have this key: no order brings it in any more, in any role, and what an issuing key signs from now on does not count.
  * Whoever uses the key is restricted by an order of its own (`revokeCredential`, `suspendPerson`), which says what that means for them.
  */
 export const compromiseKey = orderKind(
-  orderFormat('compromiseKey', {
+  orderFormat<'compromiseKey', KeyReport>('compromiseKey', {
     spki,
-    /** Since when somebody else may have had it; null: nobody knows. */
     since: orNull(instant),
+    uses: optional(keyUses),
     reason,
   }),
   {
     since: 6,
-    notes: { spki: 'refused for ever, in every role', since: 'TAI ns, or `null`' },
+    needs: ({ uses }) => (uses === undefined ? 6 : DOUBTS_VERSION),
+    notes: {
+      spki: 'refused for ever, in every role',
+      since: 'TAI ns, or `null`',
+      uses: 'optional, from version 7: the units and the node that had it',
+    },
     roles: ['admin', 'security-officer'],
     approval: 'atOnce',
     record: 'keyCompromised',
-    repeats: ({ spki, since, reason }) => ({ spki, since: since ?? undefined, reason }),
-    obey: (turn, { spki, since }, { record }) => {
+    repeats: ({ spki, since, uses, reason }) => ({
+      spki,
+      since: since ?? undefined,
+      uses: uses && usesBody(uses),
+      reason,
+    }),
+    obey: (turn, { spki, since, uses }, { record }) => {
       const { state } = turn;
       const digest = keyDigest(spki);
       const known = state.spentKeys.get(digest);
@@ -53,10 +92,11 @@ export const compromiseKey = orderKind(
           `it is the log key of ${logger.id}, by which the others know it: replace that node (taactl node replace)`,
         );
       const holder = current.members.find((member) => hasKey(member, spki));
-      const subscribers = ownersOf(state, spki);
+      const subscribers = ownersOf(state, spki, uses?.units ?? []);
+      const isInUse =
+        (holder ?? personWith(state.people.known, spki) ?? ownersOf(state, spki, [])[0]) !== undefined;
       // Otherwise a thief could report invented keys until the stolen one cannot be reported any more.
-      const isKnown =
-        (known ?? holder ?? personWith(state.people.known, spki) ?? subscribers[0]) !== undefined;
+      const isKnown = known !== undefined || isInUse;
       if (state.spentKeys.size >= MAX_SPENT_KEYS && !isKnown)
         return refuse('TOO_MANY_CREDENTIALS', `${MAX_SPENT_KEYS} keys were reported, which is the most`);
       if (holder !== undefined && !canDoWithout(state, current, spki))
@@ -65,14 +105,23 @@ export const compromiseKey = orderKind(
           'the others refuse a node with a compromised TLS key, and without this one too few would remain; replace a node first',
         );
       const signs = holder !== undefined && equalBytes(holder.issuingKey, spki);
-      const leaf = record({ holder: holder?.id, issuing: signs ? true : undefined });
+      const keepsDoubts = state.version >= DOUBTS_VERSION;
+      // It may be the key of a unit or a former issuing key. Which doubts follow is then unknown until somebody enters them.
+      const unattributed = keepsDoubts && uses === undefined && !isInUse ? true : undefined;
+      const leaf = record({ holder: holder?.id, issuing: signs ? true : undefined, unattributed });
       spendKey(state, digest, {
         why: 'compromised',
         heldBy: known?.heldBy ?? (signs ? holder.id : undefined),
       });
       turn.events.push({ kind: 'membershipChanged' });
       const sites = holder === undefined ? [] : [holder.site];
-      openIncident(turn, { cause: 'keyCompromised', leaf, sites, subscribers });
+      const concernsAll = keepsDoubts && (signs || typeof uses?.node === 'string');
+      openIncident(turn, {
+        cause: 'keyCompromised',
+        leaf,
+        sites,
+        subscribers: concernsAll ? [EVERYBODY] : subscribers,
+      });
       if (signs)
         tell(turn, {
           kind: 'keyCompromised',
@@ -80,6 +129,7 @@ export const compromiseKey = orderKind(
           subscribers: 'all',
           facts: { node: holder.id, since: since ?? undefined },
         });
+      noteDoubts(turn, leaf);
       return accept(leaf);
     },
   },
@@ -98,12 +148,15 @@ function canDoWithout(state: State, membership: Membership, spki: Uint8Array): b
   return rest.length >= majorityOf(voters.length) && canPublish(membership, rest);
 }
 
-/** Subscribers whose devices had the key. They were told when their devices lost it. */
-const ownersOf = ({ devices }: State, spki: Uint8Array): readonly string[] =>
+/** Subscribers whose devices had the key, or a time-stamping unit with it. */
+const ownersOf = ({ devices }: State, spki: Uint8Array, units: readonly string[]): readonly string[] =>
   [
     ...new Set(
       [...devices.values()]
-        .filter(({ device }) => device.credentials.some((key) => equalBytes(key.spki, spki)))
+        .filter(
+          ({ device }) =>
+            units.includes(device.id) || device.credentials.some((key) => equalBytes(key.spki, spki)),
+        )
         .map(({ device }) => device.subscriber),
     ),
   ].sort();

@@ -26,7 +26,9 @@ import { approveOrder } from './approve-order.js';
 import { changeEntry } from './change-entry.js';
 import { closeEntry } from './close-entry.js';
 import { compromiseKey } from './compromise-key.js';
+import { correctDoubt } from './correct-doubt.js';
 import { deregisterClient } from './deregister-client.js';
+import { enterDoubts } from './enter-doubts.js';
 import { enterLeap } from './enter-leap.js';
 import { eraseDocument } from './erase-document.js';
 import { eraseSubscriber } from './erase-subscriber.js';
@@ -64,6 +66,7 @@ import { suspendCredential } from './suspend-credential.js';
 import { suspendPerson } from './suspend-person.js';
 import { suspendService } from './suspend-service.js';
 import { terminateService } from './terminate-service.js';
+import { withdrawDoubt } from './withdraw-doubt.js';
 import { withdrawOrder } from './withdraw-order.js';
 
 const kinds = {
@@ -112,6 +115,9 @@ const kinds = {
   eraseDocument,
   eraseSubscriber,
   releaseHeld,
+  correctDoubt,
+  withdrawDoubt,
+  enterDoubts,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -1,4 +1,5 @@
 import { orderFormat, uint } from '../../verify/order-fields.js';
+import { beginDoubts } from '../doubts.js';
 import { newerVersion } from '../errors.js';
 import { viewOf } from '../members.js';
 import { accept, refuse } from '../refusals.js';
@@ -34,6 +35,7 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
     if (version > SUPPORTED_VERSION) throw newerVersion(version);
     const leaf = record();
     state.version = version;
+    beginDoubts(turn, leaf);
     return accept(leaf);
   },
 });

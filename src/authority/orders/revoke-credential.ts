@@ -1,21 +1,40 @@
 import { equalBytes } from '../../base/bytes.js';
-import { orderFormat, reason, spki } from '../../verify/order-fields.js';
+import type { TaiNs } from '../../time/types.js';
+import { optional, orderFormat, reason, spki } from '../../verify/order-fields.js';
 import { judgeCredential, refuseElsewhere } from '../credentials.js';
+import { noteDoubts } from '../doubts.js';
 import { tell } from '../outbox.js';
 import type { Turn } from '../turn.js';
-import { device } from './fields.js';
+import { device, instant } from './fields.js';
 import { orderKind } from './kind.js';
 
+export interface Revocation {
+  readonly device: string;
+  readonly spki: Uint8Array;
+  /** Since when somebody else may have had it; absent: nobody knows. */
+  readonly since?: TaiNs | undefined;
+  readonly reason: string;
+}
+
+const format = orderFormat<'revokeCredential', Revocation>('revokeCredential', {
+  device,
+  spki,
+  since: optional(instant),
+  reason,
+});
+
 /** Somebody else may have the key: it is refused for ever, for every device that has it. */
-export const revokeCredential = orderKind(orderFormat('revokeCredential', { device, spki, reason }), {
+export const revokeCredential = orderKind(format, {
   since: 6,
-  notes: { spki: 'refused for ever: somebody else may have it' },
+  needs: ({ since }) => (since === undefined ? 6 : 7),
+  notes: { spki: 'refused for ever: somebody else may have it', since: 'optional, from version 7: TAI ns' },
   roles: ['admin', 'security-officer'],
   approval: 'atOnce',
   record: 'credential',
   repeats: (order) => ({
     device: order.device,
     spki: order.spki,
+    since: order.since,
     reason: order.reason,
     change: 'compromised',
   }),
@@ -28,8 +47,9 @@ export const revokeCredential = orderKind(orderFormat('revokeCredential', { devi
         kind: 'keyCompromised',
         leaf: outcome.leaf,
         subscribers,
-        facts: { device: order.device },
+        facts: { device: order.device, since: order.since },
       });
+      noteDoubts(turn, outcome.leaf);
     }
     return outcome;
   },

@@ -205,14 +205,19 @@ export const isSameDoubt = (a: Doubt, b: Doubt): boolean => a.id === b.id && a.c
 export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Doubt[]): KnownDoubts {
   return added.reduce((before: KnownDoubts, doubt): KnownDoubts => {
     const same = before.doubts.find((other) => isSameDoubt(other, doubt));
-    if (same !== undefined) {
-      const devices = [...new Set([...same.devices, ...doubt.devices])].sort();
-      return devices.length === same.devices.length ? before : replaced(before, same, { ...same, devices });
-    }
-    if (before.doubts.length >= MAX_DOUBTS) return { ...before, unknownUntil: leaf };
-    return { ...before, doubts: [...before.doubts, doubt].sort((a, b) => a.id - b.id) };
+    const devices = [...new Set([...(same?.devices ?? []), ...doubt.devices])].sort();
+    if (devices.length === same?.devices.length) return before;
+    const after =
+      same === undefined
+        ? { ...before, doubts: [...before.doubts, doubt].sort((a, b) => a.id - b.id) }
+        : replaced(before, same, { ...same, devices });
+    return countOf(after.doubts) > MAX_DOUBTS ? { ...before, unknownUntil: leaf } : after;
   }, known);
 }
+
+/** What `MAX_DOUBTS` limits. */
+export const countOf = (doubts: readonly Doubt[]): number =>
+  doubts.reduce((sum, { devices }) => sum + Math.max(1, devices.length), 0);
 
 const replaced = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts => ({
   ...known,

@@ -10,13 +10,19 @@ import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { fromReceipt, type BundleRefusalCode, type BundleTrust } from '../certificate-bundle.js';
 import type { CheckpointLines } from '../checkpoint.js';
-import { readSteps, stepBody, type MembershipStep, type RecoveredBoundary } from '../membership-chain.js';
+import {
+  decodeMembershipSteps,
+  readSteps,
+  stepBody,
+  type MembershipStep,
+  type RecoveredBoundary,
+} from '../membership-chain.js';
 import { HASH_BYTES, leafHash, verifyInclusion } from '../merkle.js';
 import { MAX_NOTE_BYTES } from '../note.js';
 import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from '../receipt.js';
 import { MAX_PATH_HASHES } from '../tlog-proof.js';
 import type { Doubt } from './doubt.js';
-import { decodeDoubtList, readDoubtRootRecord, type DoubtRootRecord } from './lists.js';
+import { decodeDoubtList, readDoubtRootRecord, type DoubtRootRecord, type DoubtTree } from './lists.js';
 
 export const DOUBTS_FILE_VERSION = 1;
 export const MAX_DOUBTS_FILE_BYTES = 1 << 22;
@@ -44,6 +50,23 @@ export const encodeDoubtsFile = ({ checkpoint, members, record, common, own }: D
     common: provenInput(common),
     own: provenInput(own),
   });
+
+/**
+ * The doubts file of a device; null if the tree has no list for it.
+ * @param checkpoint as nodes serve it: `members` are the encoded changes of the members, or empty
+ * @param record the `doubtRoot` record with the root of `tree`, proven under that checkpoint
+ */
+export function doubtsFileOf(
+  { note, members }: { readonly note: Uint8Array; readonly members: Uint8Array },
+  record: ProvenLeaf,
+  tree: DoubtTree,
+  device: string,
+): Uint8Array | null {
+  const own = tree.of(device);
+  if (own === null) return null;
+  const steps = members.length === 0 ? undefined : decodeMembershipSteps(members);
+  return encodeDoubtsFile({ checkpoint: note, members: steps, record, common: tree.common(), own });
+}
 
 /** Decodes a doubts file of at most 4 MiB without verifying it. @throws CborError */
 export const decodeDoubtsFile = (bytes: Uint8Array): DoubtsFile =>
@@ -83,7 +106,7 @@ export interface VerifiedDoubts {
   readonly complete: boolean;
   /** Leaf index of the record. */
   readonly leaf: number;
-  /** The recoveries of the cluster before the checkpoint, oldest first. */
+  /** The recoveries before its checkpoint, oldest first. Leaf indexes can be compared only between files with the same ones. */
   readonly recoveries: readonly RecoveredBoundary[];
 }
 

@@ -14,8 +14,8 @@ import { HASH_BYTES, leafHash, nodeHash } from '../merkle.js';
 import type { ProvenLeaf } from '../receipt.js';
 import { doubtBody, readDoubt, type Doubt } from './doubt.js';
 
-/** Of one cluster, withdrawn ones included. */
-export const MAX_DOUBTS = 8_192;
+/** Of one cluster, withdrawn ones included. A doubt counts once for each of its devices, which bounds the lists at about 3 MB. */
+export const MAX_DOUBTS = 16_384;
 const SALT_BYTES = 16;
 const LIMITS: CborLimits = { maxBytes: 1 << 23, maxDepth: 6 };
 

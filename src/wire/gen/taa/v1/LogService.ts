@@ -10,6 +10,8 @@ import type { GetCheckpointRequest as _taa_v1_GetCheckpointRequest, GetCheckpoin
 import type { GetCheckpointResponse as _taa_v1_GetCheckpointResponse, GetCheckpointResponse__Output as _taa_v1_GetCheckpointResponse__Output } from '../../taa/v1/GetCheckpointResponse.js';
 import type { GetConsistencyProofRequest as _taa_v1_GetConsistencyProofRequest, GetConsistencyProofRequest__Output as _taa_v1_GetConsistencyProofRequest__Output } from '../../taa/v1/GetConsistencyProofRequest.js';
 import type { GetConsistencyProofResponse as _taa_v1_GetConsistencyProofResponse, GetConsistencyProofResponse__Output as _taa_v1_GetConsistencyProofResponse__Output } from '../../taa/v1/GetConsistencyProofResponse.js';
+import type { GetDoubtsRequest as _taa_v1_GetDoubtsRequest, GetDoubtsRequest__Output as _taa_v1_GetDoubtsRequest__Output } from '../../taa/v1/GetDoubtsRequest.js';
+import type { GetDoubtsResponse as _taa_v1_GetDoubtsResponse, GetDoubtsResponse__Output as _taa_v1_GetDoubtsResponse__Output } from '../../taa/v1/GetDoubtsResponse.js';
 import type { GetEntriesRequest as _taa_v1_GetEntriesRequest, GetEntriesRequest__Output as _taa_v1_GetEntriesRequest__Output } from '../../taa/v1/GetEntriesRequest.js';
 import type { GetEntriesResponse as _taa_v1_GetEntriesResponse, GetEntriesResponse__Output as _taa_v1_GetEntriesResponse__Output } from '../../taa/v1/GetEntriesResponse.js';
 import type { GetInclusionProofRequest as _taa_v1_GetInclusionProofRequest, GetInclusionProofRequest__Output as _taa_v1_GetInclusionProofRequest__Output } from '../../taa/v1/GetInclusionProofRequest.js';
@@ -22,6 +24,8 @@ import type { GetTrendRequest as _taa_v1_GetTrendRequest, GetTrendRequest__Outpu
 import type { GetTrendResponse as _taa_v1_GetTrendResponse, GetTrendResponse__Output as _taa_v1_GetTrendResponse__Output } from '../../taa/v1/GetTrendResponse.js';
 import type { ListAuditsRequest as _taa_v1_ListAuditsRequest, ListAuditsRequest__Output as _taa_v1_ListAuditsRequest__Output } from '../../taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse as _taa_v1_ListAuditsResponse, ListAuditsResponse__Output as _taa_v1_ListAuditsResponse__Output } from '../../taa/v1/ListAuditsResponse.js';
+import type { ListDoubtsRequest as _taa_v1_ListDoubtsRequest, ListDoubtsRequest__Output as _taa_v1_ListDoubtsRequest__Output } from '../../taa/v1/ListDoubtsRequest.js';
+import type { ListDoubtsResponse as _taa_v1_ListDoubtsResponse, ListDoubtsResponse__Output as _taa_v1_ListDoubtsResponse__Output } from '../../taa/v1/ListDoubtsResponse.js';
 import type { TailRequest as _taa_v1_TailRequest, TailRequest__Output as _taa_v1_TailRequest__Output } from '../../taa/v1/TailRequest.js';
 import type { TailResponse as _taa_v1_TailResponse, TailResponse__Output as _taa_v1_TailResponse__Output } from '../../taa/v1/TailResponse.js';
 
@@ -87,6 +91,23 @@ export interface LogServiceClient extends grpc.Client {
   getConsistencyProof(argument: _taa_v1_GetConsistencyProofRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetConsistencyProofResponse__Output>): grpc.ClientUnaryCall;
   getConsistencyProof(argument: _taa_v1_GetConsistencyProofRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetConsistencyProofResponse__Output>): grpc.ClientUnaryCall;
   getConsistencyProof(argument: _taa_v1_GetConsistencyProofRequest, callback: grpc.requestCallback<_taa_v1_GetConsistencyProofResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
+   * the date of the last such record. A client can ask only for its own device.
+   */
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
+   * the date of the last such record. A client can ask only for its own device.
+   */
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * Leaves as stored: as many as were asked for or, if those are too large for one message, fewer, but at least one.
@@ -181,6 +202,21 @@ export interface LogServiceClient extends grpc.Client {
   listAudits(argument: _taa_v1_ListAuditsRequest, callback: grpc.requestCallback<_taa_v1_ListAuditsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * All doubts that the cluster keeps.
+   */
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * All doubts that the cluster keeps.
+   */
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * All leaves from an index on, then new ones as they are appended on this node.
    */
   Tail(argument: _taa_v1_TailRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_taa_v1_TailResponse__Output>;
@@ -216,6 +252,12 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   GetConsistencyProof: grpc.handleUnaryCall<_taa_v1_GetConsistencyProofRequest__Output, _taa_v1_GetConsistencyProofResponse>;
   
   /**
+   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
+   * the date of the last such record. A client can ask only for its own device.
+   */
+  GetDoubts: grpc.handleUnaryCall<_taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse>;
+  
+  /**
    * Leaves as stored: as many as were asked for or, if those are too large for one message, fewer, but at least one.
    */
   GetEntries: grpc.handleUnaryCall<_taa_v1_GetEntriesRequest__Output, _taa_v1_GetEntriesResponse>;
@@ -247,6 +289,11 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   ListAudits: grpc.handleUnaryCall<_taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse>;
   
   /**
+   * All doubts that the cluster keeps.
+   */
+  ListDoubts: grpc.handleUnaryCall<_taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse>;
+  
+  /**
    * All leaves from an index on, then new ones as they are appended on this node.
    */
   Tail: grpc.handleServerStreamingCall<_taa_v1_TailRequest__Output, _taa_v1_TailResponse>;
@@ -258,11 +305,13 @@ export interface LogServiceDefinition extends grpc.ServiceDefinition {
   GetBody: MethodDefinition<_taa_v1_GetBodyRequest, _taa_v1_GetBodyResponse, _taa_v1_GetBodyRequest__Output, _taa_v1_GetBodyResponse__Output>
   GetCheckpoint: MethodDefinition<_taa_v1_GetCheckpointRequest, _taa_v1_GetCheckpointResponse, _taa_v1_GetCheckpointRequest__Output, _taa_v1_GetCheckpointResponse__Output>
   GetConsistencyProof: MethodDefinition<_taa_v1_GetConsistencyProofRequest, _taa_v1_GetConsistencyProofResponse, _taa_v1_GetConsistencyProofRequest__Output, _taa_v1_GetConsistencyProofResponse__Output>
+  GetDoubts: MethodDefinition<_taa_v1_GetDoubtsRequest, _taa_v1_GetDoubtsResponse, _taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse__Output>
   GetEntries: MethodDefinition<_taa_v1_GetEntriesRequest, _taa_v1_GetEntriesResponse, _taa_v1_GetEntriesRequest__Output, _taa_v1_GetEntriesResponse__Output>
   GetInclusionProof: MethodDefinition<_taa_v1_GetInclusionProofRequest, _taa_v1_GetInclusionProofResponse, _taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse__Output>
   GetReceipt: MethodDefinition<_taa_v1_GetReceiptRequest, _taa_v1_GetReceiptResponse, _taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse__Output>
   GetTile: MethodDefinition<_taa_v1_GetTileRequest, _taa_v1_GetTileResponse, _taa_v1_GetTileRequest__Output, _taa_v1_GetTileResponse__Output>
   GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>
   ListAudits: MethodDefinition<_taa_v1_ListAuditsRequest, _taa_v1_ListAuditsResponse, _taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse__Output>
+  ListDoubts: MethodDefinition<_taa_v1_ListDoubtsRequest, _taa_v1_ListDoubtsResponse, _taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse__Output>
   Tail: MethodDefinition<_taa_v1_TailRequest, _taa_v1_TailResponse, _taa_v1_TailRequest__Output, _taa_v1_TailResponse__Output>
 }

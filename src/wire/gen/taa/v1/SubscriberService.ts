@@ -12,6 +12,8 @@ import type { GetClockRequest as _taa_v1_GetClockRequest, GetClockRequest__Outpu
 import type { GetClockResponse as _taa_v1_GetClockResponse, GetClockResponse__Output as _taa_v1_GetClockResponse__Output } from '../../taa/v1/GetClockResponse.js';
 import type { GetDocumentRequest as _taa_v1_GetDocumentRequest, GetDocumentRequest__Output as _taa_v1_GetDocumentRequest__Output } from '../../taa/v1/GetDocumentRequest.js';
 import type { GetDocumentResponse as _taa_v1_GetDocumentResponse, GetDocumentResponse__Output as _taa_v1_GetDocumentResponse__Output } from '../../taa/v1/GetDocumentResponse.js';
+import type { GetDoubtsRequest as _taa_v1_GetDoubtsRequest, GetDoubtsRequest__Output as _taa_v1_GetDoubtsRequest__Output } from '../../taa/v1/GetDoubtsRequest.js';
+import type { GetDoubtsResponse as _taa_v1_GetDoubtsResponse, GetDoubtsResponse__Output as _taa_v1_GetDoubtsResponse__Output } from '../../taa/v1/GetDoubtsResponse.js';
 import type { GetGenesisRequest as _taa_v1_GetGenesisRequest, GetGenesisRequest__Output as _taa_v1_GetGenesisRequest__Output } from '../../taa/v1/GetGenesisRequest.js';
 import type { GetGenesisResponse as _taa_v1_GetGenesisResponse, GetGenesisResponse__Output as _taa_v1_GetGenesisResponse__Output } from '../../taa/v1/GetGenesisResponse.js';
 import type { GetInclusionProofRequest as _taa_v1_GetInclusionProofRequest, GetInclusionProofRequest__Output as _taa_v1_GetInclusionProofRequest__Output } from '../../taa/v1/GetInclusionProofRequest.js';
@@ -32,6 +34,8 @@ import type { ListConcernsRequest as _taa_v1_ListConcernsRequest, ListConcernsRe
 import type { ListConcernsResponse as _taa_v1_ListConcernsResponse, ListConcernsResponse__Output as _taa_v1_ListConcernsResponse__Output } from '../../taa/v1/ListConcernsResponse.js';
 import type { ListDocumentsRequest as _taa_v1_ListDocumentsRequest, ListDocumentsRequest__Output as _taa_v1_ListDocumentsRequest__Output } from '../../taa/v1/ListDocumentsRequest.js';
 import type { ListDocumentsResponse as _taa_v1_ListDocumentsResponse, ListDocumentsResponse__Output as _taa_v1_ListDocumentsResponse__Output } from '../../taa/v1/ListDocumentsResponse.js';
+import type { ListDoubtsRequest as _taa_v1_ListDoubtsRequest, ListDoubtsRequest__Output as _taa_v1_ListDoubtsRequest__Output } from '../../taa/v1/ListDoubtsRequest.js';
+import type { ListDoubtsResponse as _taa_v1_ListDoubtsResponse, ListDoubtsResponse__Output as _taa_v1_ListDoubtsResponse__Output } from '../../taa/v1/ListDoubtsResponse.js';
 import type { ListNoticesRequest as _taa_v1_ListNoticesRequest, ListNoticesRequest__Output as _taa_v1_ListNoticesRequest__Output } from '../../taa/v1/ListNoticesRequest.js';
 import type { ListNoticesResponse as _taa_v1_ListNoticesResponse, ListNoticesResponse__Output as _taa_v1_ListNoticesResponse__Output } from '../../taa/v1/ListNoticesResponse.js';
 import type { ListSubscribersRequest as _taa_v1_ListSubscribersRequest, ListSubscribersRequest__Output as _taa_v1_ListSubscribersRequest__Output } from '../../taa/v1/ListSubscribersRequest.js';
@@ -114,6 +118,21 @@ export interface SubscriberServiceClient extends grpc.Client {
   getDocument(argument: _taa_v1_GetDocumentRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDocumentResponse__Output>): grpc.ClientUnaryCall;
   getDocument(argument: _taa_v1_GetDocumentRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDocumentResponse__Output>): grpc.ClientUnaryCall;
   getDocument(argument: _taa_v1_GetDocumentRequest, callback: grpc.requestCallback<_taa_v1_GetDocumentResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The doubts file of one of the subscriber's devices.
+   */
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  GetDoubts(argument: _taa_v1_GetDoubtsRequest, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The doubts file of one of the subscriber's devices.
+   */
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  getDoubts(argument: _taa_v1_GetDoubtsRequest, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The signed genesis document of the cluster.
@@ -268,6 +287,21 @@ export interface SubscriberServiceClient extends grpc.Client {
   listDocuments(argument: _taa_v1_ListDocumentsRequest, callback: grpc.requestCallback<_taa_v1_ListDocumentsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The doubts that concern the subscriber's devices or everybody.
+   */
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  ListDoubts(argument: _taa_v1_ListDoubtsRequest, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The doubts that concern the subscriber's devices or everybody.
+   */
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  listDoubts(argument: _taa_v1_ListDoubtsRequest, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Notices of the last 30 days to the subscriber or to everybody, newest first.
    */
   ListNotices(argument: _taa_v1_ListNoticesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListNoticesResponse__Output>): grpc.ClientUnaryCall;
@@ -327,6 +361,11 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   GetDocument: grpc.handleUnaryCall<_taa_v1_GetDocumentRequest__Output, _taa_v1_GetDocumentResponse>;
   
   /**
+   * The doubts file of one of the subscriber's devices.
+   */
+  GetDoubts: grpc.handleUnaryCall<_taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse>;
+  
+  /**
    * The signed genesis document of the cluster.
    */
   GetGenesis: grpc.handleUnaryCall<_taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse>;
@@ -378,6 +417,11 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   ListDocuments: grpc.handleUnaryCall<_taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse>;
   
   /**
+   * The doubts that concern the subscriber's devices or everybody.
+   */
+  ListDoubts: grpc.handleUnaryCall<_taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse>;
+  
+  /**
    * Notices of the last 30 days to the subscriber or to everybody, newest first.
    */
   ListNotices: grpc.handleUnaryCall<_taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse>;
@@ -395,6 +439,7 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   GetCheckpoint: MethodDefinition<_taa_v1_GetCheckpointRequest, _taa_v1_GetCheckpointResponse, _taa_v1_GetCheckpointRequest__Output, _taa_v1_GetCheckpointResponse__Output>
   GetClock: MethodDefinition<_taa_v1_GetClockRequest, _taa_v1_GetClockResponse, _taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse__Output>
   GetDocument: MethodDefinition<_taa_v1_GetDocumentRequest, _taa_v1_GetDocumentResponse, _taa_v1_GetDocumentRequest__Output, _taa_v1_GetDocumentResponse__Output>
+  GetDoubts: MethodDefinition<_taa_v1_GetDoubtsRequest, _taa_v1_GetDoubtsResponse, _taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse__Output>
   GetGenesis: MethodDefinition<_taa_v1_GetGenesisRequest, _taa_v1_GetGenesisResponse, _taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse__Output>
   GetInclusionProof: MethodDefinition<_taa_v1_GetInclusionProofRequest, _taa_v1_GetInclusionProofResponse, _taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse__Output>
   GetNotice: MethodDefinition<_taa_v1_GetNoticeRequest, _taa_v1_GetNoticeResponse, _taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse__Output>
@@ -405,6 +450,7 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
   ListConcerns: MethodDefinition<_taa_v1_ListConcernsRequest, _taa_v1_ListConcernsResponse, _taa_v1_ListConcernsRequest__Output, _taa_v1_ListConcernsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
+  ListDoubts: MethodDefinition<_taa_v1_ListDoubtsRequest, _taa_v1_ListDoubtsResponse, _taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse__Output>
   ListNotices: MethodDefinition<_taa_v1_ListNoticesRequest, _taa_v1_ListNoticesResponse, _taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse__Output>
   ListSubscribers: MethodDefinition<_taa_v1_ListSubscribersRequest, _taa_v1_ListSubscribersResponse, _taa_v1_ListSubscribersRequest__Output, _taa_v1_ListSubscribersResponse__Output>
 }

@@ -1,0 +1,98 @@
+/** Doubts read from the audit log: the doubts file from a copy of the log, and all doubts that the records of any version show. */
+
+import type { Authority } from '../authority/api.js';
+import { concat, equalBytes, hexOf } from '../base/bytes.js';
+import { sha256 } from '../base/crypto.js';
+import { NOT_KEPT, type FetchedDoubts } from '../operator/doubts.js';
+import type { LogReader } from '../operator/log-reader.js';
+import { recordOf } from '../verify/audit-records.js';
+import { DOUBTS_VERSION } from '../verify/doubts/causes.js';
+import { doubtRecordTypes, DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
+import { doubtsFileOf } from '../verify/doubts/file.js';
+import type { Issuer } from '../verify/doubts/key-history.js';
+import { decodeDoubtLists, DoubtTree, readDoubtRootRecord } from '../verify/doubts/lists.js';
+import { RpcError } from '../wire/rpc-error.js';
+import { checkpointIn, ProofError, provenLeaf } from './leaf-proof.js';
+import { pastRecords } from './past.js';
+import type { LogSource } from './receipt-from-log.js';
+
+type Log = LogSource & Pick<LogReader, 'body'> & Partial<Pick<LogReader, 'find'>>;
+
+/**
+ * The doubts file of a device from a backup or a copied data directory, with the last root that is published there.
+ * @throws RpcError; ProofError if the copy contradicts itself
+ */
+export async function doubtsFileFromLog(
+  log: Log & {
+    readonly authority: Pick<Authority, 'doubts' | 'stateMachineVersion'>;
+    readonly published: number;
+  },
+  device: string,
+): Promise<FetchedDoubts> {
+  if (log.authority.stateMachineVersion() < DOUBTS_VERSION) return NOT_KEPT;
+  const end = Math.min(log.published, (log.authority.doubts().lastRoot?.leaf ?? -1) + 1);
+  const question = { filter: { type: 'doubtRoot' }, start: 0, end, limit: 1, newest: true };
+  const [last] = await pastRecords(log, question, () => undefined);
+  const root = last === undefined ? null : readDoubtRootRecord(last.leaf);
+  if (last === undefined || root === null) return NO_ROOT;
+  const checkpoint = await log.checkpoint(last.index + 1);
+  const record = await provenLeaf(log, last.index, checkpointIn(checkpoint.note));
+  const tree = new DoubtTree(decodeDoubtLists(await bodyOf(log, root.lists)));
+  const file = doubtsFileOf(checkpoint, record, tree, device);
+  return file === null ? NO_ROOT : { ok: true, file };
+}
+
+const NO_ROOT: FetchedDoubts = {
+  ok: false,
+  reason: 'NO_ROOT',
+  message:
+    'This copy of the log has no list of doubts for the device yet. The cluster records one every day: use a later copy, or ask a running node.',
+};
+
+/**
+ * Everything that the first `size` leaves show about doubts and the uses of keys.
+ * @param first the members in the genesis
+ * @param reading called if no node has an index ready, so that the whole log has to be read
+ * @throws RpcError; ProofError
+ */
+export async function doubtsFromLog(
+  log: Log,
+  size: number,
+  first: readonly Issuer[],
+  reading: () => void,
+): Promise<DoubtsInLog> {
+  const found = new DoubtsInLog(first);
+  for await (const { index, leaf } of (await indexedRecords(log, size)) ?? (reading(), log.leaves(0, size)))
+    found.inspect(index, recordOf(leaf) ?? new Map());
+  await readUnits(log, found, found.unreadUnits());
+  return found;
+}
+
+/** Reads the lists of time-stamping units with these hashes. */
+export async function readUnits(
+  log: Pick<Log, 'body'>,
+  found: DoubtsInLog,
+  hashes: readonly Uint8Array[],
+): Promise<void> {
+  for (const hash of hashes) found.keys.learnUnits(hash, await bodyOf(log, hash));
+}
+
+/** Null if there is no index. Reading the log once is then faster than searching it for each type. */
+async function indexedRecords(log: Log, end: number) {
+  if (log.find === undefined) return null;
+  const pages = [];
+  try {
+    for (const type of doubtRecordTypes)
+      pages.push(await log.find({ filter: { type }, start: 0, end, limit: end, newest: false }));
+  } catch (error) {
+    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    throw error;
+  }
+  return pages.flat().sort((a, b) => a.index - b.index);
+}
+
+async function bodyOf(log: Pick<Log, 'body'>, hash: Uint8Array): Promise<Uint8Array> {
+  const { salt, body } = await log.body(hash);
+  if (equalBytes(sha256(concat([salt, body])), hash)) return body;
+  throw new ProofError(`the detached body ${hexOf(hash)} does not have this hash; use another node or copy`);
+}

@@ -1,0 +1,168 @@
+/**
+ * The doubts in the replicated state, from version 7 on. Which record causes which doubt is decided in src/verify/doubts/causes.ts. This
+ * file tells subscribers of each change, and records the root by which a doubts file proves that it leaves nothing out: at each change,
+ * once a day, and when a node asks for it.
+ */
+
+import type { LeafIndex } from '../audit/types.js';
+import { bytesOf, concat, equalBytes } from '../base/bytes.js';
+import type { CborObject } from '../base/cbor.js';
+import type { CborReader } from '../base/cbor-reader.js';
+import { sha256 } from '../base/crypto.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
+import { recordOf } from '../verify/audit-records.js';
+import {
+  DOUBTS_VERSION,
+  doubtsAfter,
+  isSameDoubt,
+  NO_DOUBTS,
+  type KnownDoubts,
+} from '../verify/doubts/causes.js';
+import { doubtBody, isWithdrawn, readDoubt, type Doubt } from '../verify/doubts/doubt.js';
+import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
+import { tellOfDoubt } from './concerns/doubt-notices.js';
+import { memberInForce } from './members.js';
+import { accept, type CommandOutcome } from './refusals.js';
+import type { Turn } from './turn.js';
+
+const DAY = 86_400n * NS_PER_S;
+/** Cosigners' time-stamps are whole seconds, so a younger root would give no later date. */
+const MIN_ROOT_INTERVAL = NS_PER_S;
+
+/** The tree of lists in the last `doubtRoot` record. It is built again only when a doubt or the set of devices has changed. */
+interface RecordedTree {
+  readonly root: Uint8Array;
+  readonly size: number;
+  /** Hash of the detached body from which the tree follows. */
+  readonly lists: Uint8Array;
+  /** SHA-256 of the ids of the devices that have a list in it. */
+  readonly devices: Uint8Array;
+}
+
+export interface DoubtState extends KnownDoubts {
+  /** The last `doubtRoot` record. It always holds the doubts above, but may lack devices that were registered after it. */
+  readonly lastRoot: (RecordedTree & { readonly leaf: LeafIndex; readonly time: TaiNs }) | null;
+}
+
+export const bornDoubts: DoubtState = { ...NO_DOUBTS, lastRoot: null };
+
+/** The state of earlier versions did not keep what their doubts follow from. They are unknown until an order enters them. */
+export function beginDoubts({ state }: Turn, raised: LeafIndex): void {
+  if (state.version === DOUBTS_VERSION) state.doubts = { ...bornDoubts, unknownUntil: raised };
+}
+
+/** Takes the records of this entry from `first` on into account. Call it after a command has made records that can cause or change a doubt. */
+export function noteDoubts(turn: Turn, first: LeafIndex): void {
+  const { state } = turn;
+  if (state.version < DOUBTS_VERSION) return;
+  const before = state.doubts;
+  const after = turn.leaves
+    .slice(first - turn.nextLeaf)
+    .reduce<KnownDoubts>(
+      (known, leaf, i) => doubtsAfter(known, first + i, recordOf(leaf) ?? new Map()),
+      before,
+    );
+  if (after === before) return;
+  state.doubts = { doubts: after.doubts, unknownUntil: after.unknownUntil, lastRoot: null };
+  // Doubts are replaced and never modified, so comparing by identity finds those that changed.
+  const unchanged = new Set(before.doubts);
+  for (const doubt of after.doubts.filter((one) => !unchanged.has(one)))
+    tell(
+      turn,
+      first,
+      doubt,
+      before.doubts.find((one) => isSameDoubt(one, doubt)),
+    );
+  recordRoot(turn);
+}
+
+function tell(turn: Turn, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined): void {
+  const { id, cause, since, until } = doubt;
+  const gained = doubt.devices.filter((device) => was?.devices.includes(device) !== true);
+  const isRaised = was === undefined || gained.length > 0;
+  // A device that is added to a withdrawn doubt has nothing to be told.
+  if (isRaised && isWithdrawn(doubt)) return;
+  // A witness certifies nothing, so a fault of its clock concerns no subscriber.
+  if (doubt.node !== null && memberInForce(turn.state, doubt.node)?.kind === 'witness') return;
+  tellOfDoubt(turn, leaf, {
+    change: isRaised ? 'raised' : isWithdrawn(doubt) ? 'withdrawn' : 'corrected',
+    doubt: id,
+    cause,
+    devices: doubt.devices.length === 0 ? 'all' : isRaised ? gained : doubt.devices,
+    node: doubt.node ?? undefined,
+    since,
+    until,
+    was: isRaised ? undefined : was,
+  });
+}
+
+/** A node asks for a root of the present time, because somebody fetches a doubts file. */
+export function renewDoubtRoot(turn: Turn): CommandOutcome {
+  const { lastRoot } = turn.state.doubts;
+  const isFresh =
+    lastRoot !== null &&
+    turn.time - lastRoot.time < MIN_ROOT_INTERVAL &&
+    equalBytes(lastRoot.devices, digestOfDevices(deviceIds(turn)));
+  return accept(isFresh ? lastRoot.leaf : recordRoot(turn));
+}
+
+/**
+ * Records a root with the first entry of each TAI day, so that a backup or a copied directory holds one that is at most a day old.
+ * @param before a cluster time of the entry before this one; 0 if there was none
+ */
+export function recordDailyDoubtRoot(turn: Turn, before: bigint): void {
+  if (turn.state.version >= DOUBTS_VERSION && before > 0n && turn.time / DAY > before / DAY) recordRoot(turn);
+}
+
+function recordRoot(turn: Turn): LeafIndex {
+  const { state } = turn;
+  const { lastRoot, unknownUntil } = state.doubts;
+  const ids = deviceIds(turn);
+  const devices = digestOfDevices(ids);
+  const { root, size, lists } =
+    lastRoot !== null && equalBytes(lastRoot.devices, devices) ? lastRoot : buildTree(turn, ids, devices);
+  const leaf = turn.record('doubtRoot', { root, size, complete: unknownUntil === null, lists });
+  state.doubts = { ...state.doubts, lastRoot: { root, size, lists, devices, leaf, time: turn.time } };
+  return leaf;
+}
+
+function buildTree(turn: Turn, ids: readonly string[], devices: Uint8Array): RecordedTree {
+  // Subscribers know neither the entry nor the ids of all devices, and the record reveals only hashes of them.
+  const seed = sha256(concat([turn.digest, devices])).slice(0, 16);
+  const lists = { seed, devices: ids, doubts: turn.state.doubts.doubts };
+  const body = turn.detached(encodeDoubtLists(lists));
+  turn.bodies.push(body);
+  const { root, size } = new DoubtTree(lists);
+  return { root, size, lists: body.hash, devices };
+}
+
+const deviceIds = ({ state }: Turn): readonly string[] => [...state.devices.keys()].sort();
+
+export const digestOfDevices = (ids: readonly string[]): Uint8Array => sha256(bytesOf(ids.join(' ')));
+
+// ---- in a snapshot of the state ------------------------------------------------------------------------------------
+
+/** Absent while nothing has happened, and so always before version 7. */
+export const doubtStateBody = ({ doubts, unknownUntil, lastRoot }: DoubtState): CborObject | undefined =>
+  doubts.length === 0 && unknownUntil === null && lastRoot === null
+    ? undefined
+    : {
+        doubts: doubts.map(doubtBody),
+        unknownUntil: unknownUntil ?? undefined,
+        lastRoot: lastRoot === null ? undefined : { ...lastRoot },
+      };
+
+/** @throws CborError */
+export const readDoubtState = (reader: CborReader): DoubtState => ({
+  doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+  unknownUntil: reader.optionalUint('unknownUntil') ?? null,
+  lastRoot:
+    reader.optionalMap('lastRoot', (last) => ({
+      root: last.bytes('root', { length: 32 }),
+      size: last.uint('size'),
+      lists: last.bytes('lists', { length: 32 }),
+      devices: last.bytes('devices', { length: 32 }),
+      leaf: last.uint('leaf'),
+      time: taiNs(last.int64('time')),
+    })) ?? null,
+});

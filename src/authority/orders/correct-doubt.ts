@@ -1,0 +1,35 @@
+import { orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
+import { noteDoubts } from '../doubts.js';
+import { accept, refuse } from '../refusals.js';
+import { instant } from './fields.js';
+import { orderKind } from './kind.js';
+
+/** Replaces the period of a doubt, and puts a withdrawn doubt in force again. Verifiers go on showing the period that was first reported. */
+export const correctDoubt = orderKind(
+  orderFormat('correctDoubt', { doubt: uint(), since: orNull(instant), until: instant, reason }),
+  {
+    since: 7,
+    notes: { doubt: 'its number', since: 'TAI ns, or `null` for no beginning', until: 'TAI ns' },
+    roles: ['admin', 'security-officer'],
+    approval: 'permits',
+    record: 'doubtCorrected',
+    repeats: (order) => ({
+      doubt: order.doubt,
+      since: order.since ?? undefined,
+      until: order.until,
+      reason: order.reason,
+    }),
+    obey: (turn, { doubt, since, until }, { record }) => {
+      const known = turn.state.doubts.doubts.filter(({ id }) => id === doubt);
+      if (known.length === 0) return refuse('DOUBT_UNKNOWN');
+      if (since !== null && since > until)
+        return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');
+      // A typing error in the year would otherwise put every certificate in doubt that is yet to be issued.
+      if (until > turn.time && known.every((one) => until > one.until))
+        return refuse('DOUBT_NOT_ALLOWED', 'the period ends in the future');
+      const leaf = record();
+      noteDoubts(turn, leaf);
+      return accept(leaf);
+    },
+  },
+);

@@ -1,0 +1,60 @@
+import { countOf } from '../../verify/doubts/causes.js';
+import { doubtBody, readDoubt, type Doubt } from '../../verify/doubts/doubt.js';
+import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
+import { orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';
+import { noteDoubts } from '../doubts.js';
+import { accept, refuse } from '../refusals.js';
+import type { Turn } from '../turn.js';
+import { orderKind } from './kind.js';
+
+/** In one order. Its statement has at most 16 KiB. */
+export const MAX_ENTERED = 128;
+
+const doubts: Field<readonly Doubt[]> = {
+  read: (reader, key) => reader.maps(key, readDoubt, MAX_ENTERED),
+  write: (list) => list.map(doubtBody),
+};
+
+/**
+ * Enters doubts whose causes are in the log but not in the state: those from before version 7, and those of a key that was reported without
+ * its uses. Apply cannot read the log, so the signers vouch for the list, and `taactl audit verify` compares it with the log.
+ */
+export const enterDoubts = orderKind(orderFormat('enterDoubts', { doubts, logSize: orNull(uint()) }), {
+  since: 7,
+  notes: {
+    doubts: 'what the log shows and the state lacks',
+    logSize: 'with these, none is missing in so many leaves; `null` if more orders follow',
+  },
+  roles: ['admin', 'security-officer'],
+  approval: 'permits',
+  record: 'doubtsEntered',
+  repeats: (order) => ({ doubts: order.doubts.map(doubtBody), logSize: order.logSize ?? undefined }),
+  obey: (turn, order, { record }) => {
+    const known = turn.state.doubts.doubts;
+    const fault = order.doubts.map((doubt) => faultOf(turn, doubt)).find((one) => one !== null);
+    if (fault !== undefined) return refuse('DOUBT_NOT_ALLOWED', fault);
+    if (order.logSize !== null && order.logSize > turn.nextLeaf)
+      return refuse('DOUBT_NOT_ALLOWED', `the log has fewer than ${order.logSize} leaves`);
+    if (countOf(known) + countOf(order.doubts) > MAX_DOUBTS)
+      return refuse('DOUBT_NOT_ALLOWED', `a cluster keeps at most ${MAX_DOUBTS} doubts`);
+    const leaf = record();
+    noteDoubts(turn, leaf);
+    return accept(leaf);
+  },
+});
+
+/** Why no record can have caused this doubt, or null. */
+function faultOf({ nextLeaf }: Turn, { id, cause, devices, node, key, amendment }: Doubt): string | null {
+  if (id >= nextLeaf) return `the log has no record ${id}`;
+  if (amendment !== null) return `doubt ${id} is entered as it was reported, and can then be corrected`;
+  const isOfDevices = cause === 'deviceKey' || cause === 'unitKey';
+  const isOfNode = cause === 'nodeKey' || cause === 'clockFault';
+  const isOfKey = isOfDevices || cause === 'nodeKey';
+  const isSorted = devices.every((device, i) => i === 0 || (devices[i - 1] as string) < device);
+  return isOfDevices === devices.length > 0 &&
+    isOfNode === (node !== null) &&
+    isOfKey === (key !== null) &&
+    isSorted
+    ? null
+    : `the devices, the node or the key of doubt ${id} do not fit its cause`;
+}

@@ -1,0 +1,23 @@
+import { isWithdrawn } from '../../verify/doubts/doubt.js';
+import { orderFormat, reason, uint } from '../../verify/order-fields.js';
+import { noteDoubts } from '../doubts.js';
+import { accept, refuse } from '../refusals.js';
+import { orderKind } from './kind.js';
+
+/** Ends the effect of a doubt on evidence. The doubt stays in the lists, marked as withdrawn, and a compromised key stays refused. */
+export const withdrawDoubt = orderKind(orderFormat('withdrawDoubt', { doubt: uint(), reason }), {
+  since: 7,
+  notes: { doubt: 'its number; a compromised key stays refused' },
+  roles: ['admin', 'security-officer'],
+  approval: 'permits',
+  record: 'doubtWithdrawn',
+  repeats: (order) => ({ doubt: order.doubt, reason: order.reason }),
+  obey: (turn, { doubt }, { record }) => {
+    const known = turn.state.doubts.doubts.filter(({ id }) => id === doubt);
+    if (known.length === 0) return refuse('DOUBT_UNKNOWN');
+    if (known.every(isWithdrawn)) return refuse('DOUBT_NOT_ALLOWED', `doubt ${doubt} is already withdrawn`);
+    const leaf = record();
+    noteDoubts(turn, leaf);
+    return accept(leaf);
+  },
+});

@@ -1,0 +1,73 @@
+/** Makes doubts files for the gRPC services, from the last `doubtRoot` record and its detached body. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Authority } from '../authority/api.js';
+import { equalBytes } from '../base/bytes.js';
+import type { LogDoor } from '../rpc/doors.js';
+import type { DoubtSource } from '../rpc/doubts.js';
+import { DOUBTS_VERSION, type KnownDoubts } from '../verify/doubts/causes.js';
+import { doubtsFileOf } from '../verify/doubts/file.js';
+import { decodeDoubtLists, DoubtTree } from '../verify/doubts/lists.js';
+import { RpcError } from '../wire/rpc-error.js';
+
+/** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
+const BODY_ATTEMPTS = 20;
+const BODY_RETRY_MS = 50;
+
+interface Node {
+  readonly authority: Pick<Authority, 'doubts' | 'device' | 'stateMachineVersion'>;
+  readonly testimony: { doubtRoot(done: () => void): void };
+}
+
+export class ServedDoubts implements DoubtSource {
+  readonly #node: Node;
+  readonly #log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>;
+  /** Building the tree for thousands of devices takes tens of milliseconds, and most roots repeat the one before. */
+  #cached: { readonly lists: Uint8Array; readonly tree: DoubtTree } | null = null;
+
+  constructor(node: Node, log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>) {
+    this.#node = node;
+    this.#log = log;
+  }
+
+  known(): KnownDoubts | null {
+    const { authority } = this.#node;
+    return authority.stateMachineVersion() < DOUBTS_VERSION ? null : authority.doubts();
+  }
+
+  async file(device: string, signal: AbortSignal): Promise<Uint8Array> {
+    if (this.known() === null) return new Uint8Array(0);
+    // The outcome does not matter. Without a quorum the last root is served, and the file says how old it is.
+    await new Promise<void>((resolve) => this.#node.testimony.doubtRoot(() => resolve()));
+    const { authority } = this.#node;
+    if (authority.device(device) === undefined)
+      throw new RpcError('NOT_FOUND', 'no such device is registered');
+    const { lastRoot } = authority.doubts();
+    if (lastRoot === null) throw noRoot();
+    const checkpoint = await this.#log.checkpoint(lastRoot.leaf + 1, signal);
+    const { leaf, path } = await this.#log.inclusionProof(lastRoot.leaf, checkpoint.size);
+    const tree = await this.#treeOf(lastRoot.lists);
+    const file = doubtsFileOf(checkpoint, { leaf, index: lastRoot.leaf, path }, tree, device);
+    if (file === null) throw noRoot();
+    return file;
+  }
+
+  async #treeOf(lists: Uint8Array): Promise<DoubtTree> {
+    for (let attempt = 1; this.#cached === null || !equalBytes(this.#cached.lists, lists); attempt += 1) {
+      try {
+        const { bytes } = await this.#log.body(lists);
+        this.#cached = { lists, tree: new DoubtTree(decodeDoubtLists(bytes)) };
+      } catch (error) {
+        if (attempt >= BODY_ATTEMPTS || RpcError.from(error).reason !== 'NOT_FOUND') throw error;
+        await delay(BODY_RETRY_MS);
+      }
+    }
+    return this.#cached.tree;
+  }
+}
+
+const noRoot = (): RpcError =>
+  new RpcError(
+    'NO_QUORUM',
+    'no list of doubts is on record for this device yet, and none could be recorded now',
+  );

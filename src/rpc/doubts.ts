@@ -1,0 +1,26 @@
+/** What LogService and SubscriberService answer about doubts. */
+
+import type { KnownDoubts } from '../verify/doubts/causes.js';
+import { doubtToProto } from '../wire/doubts.js';
+import type { ListDoubtsResponse } from '../wire/gen/taa/v1/ListDoubtsResponse.js';
+
+/** What the services need of a node. */
+export interface DoubtSource {
+  /** Null while the state machine version is below 7. */
+  known(): KnownDoubts | null;
+  /** The doubts file of a device, dated now if the cluster has a quorum; empty below version 7. Rejects with an RpcError. */
+  file(device: string, signal: AbortSignal): Promise<Uint8Array>;
+}
+
+/** @param isOwn for a subscriber, who learns neither of other devices' doubts nor that another device shares one of its own */
+export function listDoubts(
+  source: DoubtSource,
+  isOwn: (device: string) => boolean = () => true,
+): ListDoubtsResponse {
+  const known = source.known();
+  const doubts = (known?.doubts ?? []).flatMap((doubt) => {
+    const devices = doubt.devices.filter(isOwn);
+    return doubt.devices.length > 0 && devices.length === 0 ? [] : [doubtToProto({ ...doubt, devices })];
+  });
+  return { doubts, kept: known !== null, complete: known?.unknownUntil === null };
+}

@@ -1,0 +1,55 @@
+/** Doubts as messages of proto/taa/v1/doubt.proto, and back. */
+
+import { taiNs } from '../time/types.js';
+import { doubtCauses, type Doubt, type DoubtPeriod } from '../verify/doubts/doubt.js';
+import type { Doubt as DoubtMessage, Doubt__Output } from './gen/taa/v1/Doubt.js';
+import type { DoubtPeriod as PeriodMessage, DoubtPeriod__Output } from './gen/taa/v1/DoubtPeriod.js';
+import { MalformedMessage } from './malformed.js';
+
+const periodToProto = ({ since, until }: DoubtPeriod): PeriodMessage => ({
+  sinceTaiNs: String(since ?? 0n),
+  untilTaiNs: String(until),
+});
+
+export const doubtToProto = ({ amendment, ...doubt }: Doubt): DoubtMessage => ({
+  id: doubt.id,
+  cause: doubt.cause,
+  devices: [...doubt.devices],
+  node: doubt.node ?? '',
+  keySha256: doubt.key ?? new Uint8Array(0),
+  period: periodToProto(doubt),
+  reportedTaiNs: String(doubt.reported),
+  amendment: amendment && {
+    withdrawn: amendment.kind === 'withdrawn',
+    timeTaiNs: String(amendment.time),
+    leafIndex: amendment.leaf,
+    original: periodToProto(amendment.original),
+  },
+});
+
+function periodOf(period: DoubtPeriod__Output | null): DoubtPeriod {
+  if (period === null) throw new MalformedMessage('period', 'a doubt has one');
+  const since = taiNs(BigInt(period.sinceTaiNs));
+  return { since: since === 0n ? null : since, until: taiNs(BigInt(period.untilTaiNs)) };
+}
+
+/** @throws MalformedMessage, also for a cause that only a newer program knows: leaving it out would hide a doubt */
+export function doubtOf({ amendment, ...message }: Doubt__Output): Doubt {
+  const cause = doubtCauses.find((known) => known === message.cause);
+  if (cause === undefined) throw new MalformedMessage('cause', 'it is not known; use a newer program');
+  return {
+    id: Number(message.id),
+    cause,
+    devices: message.devices,
+    node: message.node === '' ? null : message.node,
+    key: message.keySha256.length === 0 ? null : new Uint8Array(message.keySha256),
+    ...periodOf(message.period),
+    reported: taiNs(BigInt(message.reportedTaiNs)),
+    amendment: amendment && {
+      kind: amendment.withdrawn ? 'withdrawn' : 'corrected',
+      time: taiNs(BigInt(amendment.timeTaiNs)),
+      leaf: Number(amendment.leafIndex),
+      original: periodOf(amendment.original),
+    },
+  };
+}

@@ -1,0 +1,33 @@
+// Original file: proto/taa/v1/doubt.proto
+
+import type { Doubt as _taa_v1_Doubt, Doubt__Output as _taa_v1_Doubt__Output } from '../../taa/v1/Doubt.js';
+
+export interface ListDoubtsResponse {
+  /**
+   * In the order of their ids, with the corrected and withdrawn ones.
+   */
+  'doubts'?: (_taa_v1_Doubt)[];
+  /**
+   * The cluster keeps doubts. False while the state machine version is below 7.
+   */
+  'kept'?: (boolean);
+  /**
+   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter).
+   */
+  'complete'?: (boolean);
+}
+
+export interface ListDoubtsResponse__Output {
+  /**
+   * In the order of their ids, with the corrected and withdrawn ones.
+   */
+  'doubts': (_taa_v1_Doubt__Output)[];
+  /**
+   * The cluster keeps doubts. False while the state machine version is below 7.
+   */
+  'kept': (boolean);
+  /**
+   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter).
+   */
+  'complete': (boolean);
+}
