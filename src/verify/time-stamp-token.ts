@@ -77,16 +77,6 @@ export function readTimeStampToken(bytes: Uint8Array): TimeStampToken | null {
   return 'fault' in read || 'notJudged' in read.signer.scheme ? null : read;
 }
 
-/** @param bytes as for `readToken` @returns the token, or why it cannot be read, in English; never throws */
-export function parseTimeStampToken(bytes: Uint8Array): TimeStampToken | string {
-  const read = readToken(bytes);
-  if ('fault' in read) return read.en;
-  const { scheme } = read.signer;
-  return 'notJudged' in scheme
-    ? `the token is signed with ${scheme.notJudged}, which is not judged here`
-    : read;
-}
-
 function readInfo(content: Uint8Array): Omit<TimeStampToken, 'signer'> {
   const info = intoBer(berReader(content));
   info.element(Tag.integer);

@@ -3,6 +3,7 @@
  * and ESSCertIDv2, and by an ECDSA key with neither.
  */
 
+import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
@@ -18,7 +19,6 @@ import { judgeSigner } from '../../src/verify/moment-signer.js';
 import { judgeMoment } from '../../src/verify/moment.js';
 import {
   isTokenOf,
-  parseTimeStampToken,
   readTimeStampToken,
   readUnitCertificate,
   type TimeStampToken,
@@ -27,6 +27,7 @@ import {
 import { S } from '../authority/cluster.js';
 import { AuditedDevice } from './audited-device.js';
 import { fixture } from './fixtures.js';
+import { inBer, makeToken, unitCertificate } from './token-maker.js';
 
 const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`tokens/${name}`)));
 const token = (bytes: Uint8Array): TimeStampToken => {
@@ -128,12 +129,12 @@ test('a token of one TSA was "verified" with a receipt of another: nothing tied 
 });
 
 /** A device with these units, audited 20 s before the golden token and 40 s after it. */
-async function around(units: readonly string[], taiMinusUtc = 37) {
+async function around(units: readonly string[], taiMinusUtc = 37, more: readonly Uint8Array[] = []) {
   const response = file('rsa.tsr');
   const { made } = token(response);
   const tsa = new AuditedDevice();
   tsa.taiMinusUtc = taiMinusUtc;
-  tsa.units(units.map((name) => file(`${name}.crt`)));
+  tsa.units([...units.map((name) => file(`${name}.crt`)), ...more]);
   tsa.wait(made.earliest - tsa.cluster.now - 20n * S);
   tsa.audit();
   tsa.wait(60n * S);
@@ -179,11 +180,19 @@ test('the units are sought in each bracket that is given, and without an audit b
   });
 });
 
-test('a sound token by an algorithm that is not judged here is not called altered', (t) => {
-  const why = (name: string): string => {
-    const read = parseTimeStampToken(file(name));
-    return typeof read === 'string' ? read : 'it is read';
-  };
-  t.regex(why('sha1.tsr'), /is signed with SHA-1, which is not judged here/);
-  t.regex(why('rsa.crt'), /an X.509 certificate, not a time-stamp token/);
+test('a registered unit whose key is not judged is not called another signer, nor is a wrong signature', async (t) => {
+  const key = generateKeyPairSync('ec', { namedCurve: 'brainpoolP256r1' }).privateKey;
+  const { tsa, response, bracket } = await around(['rsa'], 37, [unitCertificate(key)]);
+  const signerOf = (bytes: Uint8Array) => judgeMoment([bracket], { token: bytes }, tsa.trust, nodeVerifier);
+  t.like(signerOf(makeToken(key, { withoutCertificate: true })), {
+    covered: false,
+    signer: { because: 'ALGORITHM_NOT_JUDGED', algorithm: 'brainpoolP256r1' },
+  });
+  t.like(signerOf(response.with(-1, (response.at(-1) ?? 0) ^ 1)), {
+    covered: false,
+    signer: { because: 'SIGNATURE_WRONG' },
+  });
+  t.like(signerOf(inBer(bare(response), 'indefinite')), { signer: { registered: true } });
+  t.like(signerOf(file('sha1.tsr')), { covered: false, signer: { algorithm: 'SHA-1' } });
+  t.is(readTimeStampToken(file('sha1.tsr')), null);
 });
