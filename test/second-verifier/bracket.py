@@ -4,16 +4,16 @@ from typing import NamedTuple
 
 import cbor
 from certificate import verify_certificate
-from checkpoint import read_checkpoint
+from doubts import Doubts, applies
 from errors import Refused
 from genesis import Genesis
-from membership_chain import MembershipChain
-from receipt import ENTRY, MAX_LEAF, read_receipt, root_from_path
+from receipt import ENTRY, read_receipt, verify_records
 from statement import SECOND
 
 BRACKET = {"v": int, "type": str, "checkpoint": bytes, "receipts": list, "records": list}
 SETTLED_AFTER = 2 * 86_400 * SECOND
 RESTRICTIONS = {"stopOrder", "stopRelease", "credential"}
+YES, NO, NOT_SHOWN = "yes", "no", "notShown"
 
 
 class Audit(NamedTuple):
@@ -24,6 +24,7 @@ class Audit(NamedTuple):
     issued: int
     lease_end: int
     valid_to: int
+    recoveries: int  # before its measurement
     record: dict
 
 
@@ -32,62 +33,104 @@ class Record(NamedTuple):
     fields: dict
 
 
-def read_bracket(genesis: Genesis, data: bytes) -> tuple[list[Audit], list[Record]]:
-    """Verifies everything in the bracket; returns its audits in their order, and its further records."""
+class Bracket(NamedTuple):
+    device: str
+    audits: list[Audit]  # in their order
+    records: list[Record]
+    recoveries: int  # before its checkpoint
+    doubts: bytes | None  # the doubts file that it carries
+
+
+def read_bracket(genesis: Genesis, data: bytes) -> Bracket:
+    """Verifies everything in the bracket but its doubts file."""
     fields = _read(data)
-    audits = sorted((_audit(genesis, receipt, fields["checkpoint"]) for receipt in fields["receipts"]),
+    _, recoveries = verify_records(genesis, fields, fields["records"])
+    audits = sorted((_audit(genesis, receipt, fields["checkpoint"], recoveries) for receipt in fields["receipts"]),
                     key=lambda audit: audit.sequence)
-    return audits, _records(genesis, fields)
+    records = [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
+    devices = {audit.record["device"] for audit in audits} | {record.fields.get("device") for record in records}
+    if len(devices) != 1:
+        raise Refused("OTHER_DEVICE", "the bracket is not about one device")
+    for first, second in zip(audits, audits[1:]):
+        if first.recoveries == second.recoveries and second.sequence - first.sequence > second.leaf - first.leaf:
+            raise Refused("SEQUENCE_GAP", "the numbers of the audits jump without a recovery")
+    return Bracket(devices.pop(), audits, records, len(recoveries), fields.get("doubts"))
 
 
-def judge(audits: list[Audit], records: list[Record], moment: int) -> dict:
-    """Whether the clock was vouched for at `moment` (TAI ns), and whether issuing was permitted."""
+def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
+    """Whether the clock was vouched for at `moment` (TAI ns), whether issuing was permitted, and the answer."""
+    audits, records = bracket.audits, bracket.records
     before = next((audit for audit in reversed(audits) if audit.earliest <= moment), None)
     in_force = next((audit for audit in reversed(audits) if audit.issued <= moment), None)
     after = next((audit for audit in audits if audit.latest >= moment
                   and (before is None or audit.sequence > before.sequence)), None)
     measured = [audit.record for audit in audits] + [
         record.fields for record in records if record.fields["type"] == "measurement"]
-    permitted = in_force is not None and _is_permitted(audits, in_force, after, measured, records, moment)
-    settled = permitted and any(record["time"] >= moment + SETTLED_AFTER and _is_told(in_force, record, records)
-                                for record in measured)
-    return {"clock": before is not None and _is_vouched_for(before, after, measured, moment),
-            "issuing": permitted, "settled": settled}
+    clock = _clock(before, after, measured, moment)
+    issuing = NOT_SHOWN if in_force is None else _issuing(audits, in_force, before, after, measured, records, moment)
+    settled = issuing == YES and any(
+        record["time"] >= moment + SETTLED_AFTER and _is_told(in_force, record, records) for record in measured)
+    certificates = [(audit.record["node"], audit.earliest, audit.latest) for audit in (in_force, before, after) if audit]
+    causes = {doubt["cause"] for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, moment)}
+    has_next = after is not None or bool(_failure(before, after, measured))
+    if "recovery" in causes:
+        answer = "inDoubt"
+    elif NO in (clock, issuing):
+        answer = NO
+    elif causes:
+        answer = "inDoubt"
+    elif NOT_SHOWN in (clock, issuing):
+        answer = NOT_SHOWN
+    else:
+        answer = YES if has_next and settled and _is_current(doubts, bracket, moment) else "provisional"
+    return {"clock": clock == YES, "issuing": issuing == YES, "settled": settled, "answer": answer}
 
 
-def _is_vouched_for(before: Audit, after: Audit | None, measured: list[dict], moment: int) -> bool:
-    if moment >= before.valid_to:
-        return False
-    leased = moment <= before.lease_end
+def _is_current(doubts: Doubts | None, bracket: Bracket, moment: int) -> bool:
+    compromise = max((record.leaf for record in bracket.records if record.fields.get("change") == "compromised"),
+                     default=-1)
+    return doubts is not None and doubts.complete and doubts.as_of >= moment and \
+        (doubts.recoveries, doubts.leaf) >= (bracket.recoveries, compromise)
+
+
+def _clock(before: Audit | None, after: Audit | None, measured: list[dict], moment: int) -> str:
     failure = _failure(before, after, measured)
+    if before is None:
+        return NO if failure and failure <= moment else NOT_SHOWN
+    valid = moment < before.valid_to
+    leased = valid and moment <= before.lease_end
     if failure is not None:
-        return leased and failure > before.lease_end
-    bracketed = after is not None and "restrictions" in before.record and all(
-        before.record.get(name) == after.record.get(name) for name in ("restrictions", "units"))
-    return bracketed or leased
+        return YES if leased and failure > before.lease_end else NO if failure else NOT_SHOWN
+    bracketed = valid and after is not None and before.recoveries == after.recoveries and \
+        "restrictions" in before.record and all(
+            before.record.get(name) == after.record.get(name) for name in ("restrictions", "units"))
+    return YES if bracketed or leased else NOT_SHOWN
 
 
-def _is_permitted(audits: list[Audit], in_force: Audit, after: Audit | None, measured: list[dict],
-                  records: list[Record], moment: int) -> bool:
+def _issuing(audits: list[Audit], in_force: Audit, before: Audit | None, after: Audit | None, measured: list[dict],
+             records: list[Record], moment: int) -> str:
     if any(record.leaf > in_force.leaf and _since(record.fields) <= moment
            and record.fields.get("extends", record.leaf) > in_force.leaf
            for record in records if record.fields["type"] in RESTRICTIONS):
-        return False
+        return NO
     failure = _failure(in_force, after, measured)
     if failure is not None and failure <= moment:
-        return False
+        return NO if failure else NOT_SHOWN
     lease_end = in_force.lease_end
     for audit in audits:
         if in_force.sequence < audit.sequence <= (after or audit).sequence and audit.issued <= lease_end:
             lease_end = max(lease_end, audit.lease_end)
-    return moment <= lease_end and (
-        after is None or "restrictions" not in in_force.record or _is_told(in_force, after.record, records))
+    if moment > lease_end:
+        numbers = {audit.sequence for audit in (in_force, before, after) if audit}
+        return NO if after and len(numbers) == after.sequence - in_force.sequence + 1 else NOT_SHOWN
+    told = after is None or "restrictions" not in in_force.record or _is_told(in_force, after.record, records)
+    return YES if told else NOT_SHOWN
 
 
-def _failure(first: Audit, last: Audit | None, measured: list[dict]) -> int | None:
+def _failure(first: Audit | None, last: Audit | None, measured: list[dict]) -> int | None:
     """When the first audit between the two failed: 0 if only a later measurement names it, None if none did."""
     def is_between(sequence: int) -> bool:
-        return first.sequence < sequence and (last is None or sequence < last.sequence)
+        return (first.sequence if first else 0) < sequence and (last is None or sequence < last.sequence)
 
     times = {record["lastFailure"]: 0 for record in measured if is_between(record.get("lastFailure", 0))}
     times |= {record["sequence"]: record["time"] for record in measured
@@ -105,8 +148,8 @@ def _is_told(first: Audit, record: dict, records: list[Record]) -> bool:
 
 def _read(data: bytes) -> dict:
     try:
-        fields = cbor.record(cbor.decode(data), BRACKET, {"members": list, "units": dict})
-        if (fields["v"], fields["type"]) != (1, "bracket") or len(fields["receipts"]) > 3:
+        fields = cbor.record(cbor.decode(data), BRACKET, {"members": list, "units": dict, "doubts": bytes})
+        if (fields["v"], fields["type"]) != (2 if "doubts" in fields else 1, "bracket") or len(fields["receipts"]) > 3:
             raise ValueError("no bracket of this version")
         for entry in fields["records"]:
             cbor.record(entry, ENTRY)
@@ -115,27 +158,15 @@ def _read(data: bytes) -> dict:
     return fields
 
 
-def _audit(genesis: Genesis, data: bytes, checkpoint: bytes) -> Audit:
+def _audit(genesis: Genesis, data: bytes, checkpoint: bytes, recoveries: list[int]) -> Audit:
     statement = verify_certificate(genesis, data, None)
     receipt = read_receipt(data)
     if receipt.checkpoint != checkpoint:
         raise Refused("NOT_ONE_CHECKPOINT", "a receipt is under another checkpoint")
-    measured_at = statement["measuredAt"]
+    measured_at, record = statement["measuredAt"], cbor.decode(receipt.measurement["leaf"])
     return Audit(statement["sequence"], receipt.measurement["index"], measured_at["earliest"], measured_at["latest"],
                  cbor.decode(receipt.issuance["leaf"])["time"], measured_at["earliest"] + statement["lease"],
-                 statement["validity"]["to"]["tai"], cbor.decode(receipt.measurement["leaf"]))
-
-
-def _records(genesis: Genesis, fields: dict) -> list[Record]:
-    chain = MembershipChain(genesis)
-    if "members" in fields:
-        chain.follow(fields["members"])
-    checkpoint = read_checkpoint(fields["checkpoint"], genesis.cluster)
-    chain.require_published(checkpoint)
-    for entry in fields["records"]:
-        if len(entry["leaf"]) > MAX_LEAF or root_from_path(entry, checkpoint.size) != checkpoint.root:
-            raise Refused("NOT_IN_LOG", f"record {entry['index']} is not proven to be in the log")
-    return [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
+                 statement["validity"]["to"]["tai"], sum(last < record["index"] for last in recoveries), record)
 
 
 def _since(record: dict) -> int:

@@ -42,6 +42,7 @@ class MembershipChain:
         self.used = set().union(*map(names_and_keys, genesis.members))
         self.unattested: Membership | None = None  # what was in force before a change without a checkpoint
         self.size = 0  # of the last checkpoint in the chain
+        self.recoveries: list[int] = []  # `lastIndex` of each
 
     def follow(self, steps: list) -> None:
         if not 1 <= len(steps) <= 255:
@@ -73,6 +74,7 @@ class MembershipChain:
             if len(order.body["incarnation"]) != 16 or min(order.body["lastIndex"], order.body["lastTerm"]) < 0:
                 raise Malformed("a recovery for an impossible place")
             self._require_allowed(step["statement"], step["allowed"])
+            self.recoveries.append(order.body["lastIndex"])
         elif self.unattested:
             raise Malformed("a change before the last one was attested")
         old = self.membership

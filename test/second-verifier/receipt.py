@@ -63,6 +63,19 @@ def verify_receipt(genesis: Genesis, receipt: Receipt, measured_by: str) -> Line
     return lines
 
 
+def verify_records(genesis: Genesis, fields: dict, entries: list[dict]) -> tuple[Lines, list[int]]:
+    """Checks that records are under the `checkpoint` of a file; returns its lines, and `lastIndex` of each recovery before it."""
+    chain = MembershipChain(genesis)
+    if "members" in fields:
+        chain.follow(fields["members"])
+    checkpoint = read_checkpoint(fields["checkpoint"], genesis.cluster)
+    lines = chain.require_published(checkpoint)
+    for entry in entries:
+        if len(entry["leaf"]) > MAX_LEAF or root_from_path(entry, checkpoint.size) != checkpoint.root:
+            raise Refused("NOT_IN_LOG", f"record {entry['index']} is not proven to be in the log")
+    return lines, chain.recoveries
+
+
 def leaf_hash(leaf: bytes) -> bytes:
     return sha256(b"\0" + leaf).digest()
 

@@ -1,0 +1,75 @@
+"""The doubts file: what was found out later about a device's evidence (docs/formats.md, "Doubts")."""
+
+from typing import NamedTuple
+
+import cbor
+from certificate import TAI_MINUS_UTC
+from errors import Malformed, Refused
+from genesis import Genesis
+from receipt import ENTRY, root_from_path, verify_records
+from statement import SECOND
+
+FILE = {"v": int, "type": str, "checkpoint": bytes, "record": dict, "common": dict, "own": dict}
+DOUBT = {"id": int, "cause": str, "until": int, "reported": int}
+DOUBT_OPTIONAL = {"devices": list, "node": str, "key": bytes, "since": int, "amendment": dict}
+AMENDMENT = {"kind": str, "time": int, "leaf": int, "original": dict}
+CAUSES = {"deviceKey", "unitKey", "nodeKey", "clockFault", "recovery"}
+
+
+class Doubts(NamedTuple):
+    recoveries: int  # before its checkpoint
+    leaf: int
+    device: str
+    as_of: int
+    complete: bool
+    entries: list[dict]
+
+
+def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts | None:
+    verified = [read_doubts(genesis, data) for data in files]
+    if any(doubts.device != device for doubts in verified):
+        raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "the doubts file is of another device")
+    return max(verified, key=lambda doubts: (doubts.recoveries, doubts.leaf), default=None)
+
+
+def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
+    try:
+        fields = cbor.record(cbor.decode(data), FILE, {"members": list})
+        if (fields["v"], fields["type"]) != (1, "doubts"):
+            raise Malformed("no doubts file of this version")
+        entry, *lists = (cbor.record(fields[name], ENTRY) for name in ("record", "common", "own"))
+        lines, recoveries = verify_records(genesis, fields, [entry])
+        record = cbor.decode(entry["leaf"])
+        if record["type"] != "doubtRoot" or any(root_from_path(one, record["size"]) != record["root"] for one in lists):
+            raise Refused("DOUBTS_ALTERED", "a list is not under the recorded root")
+        common, own = (_read_list(one["leaf"]) for one in lists)
+    except ValueError as error:
+        raise Refused("DOUBTS_UNREADABLE", str(error)) from None
+    if "device" in common or "device" not in own:
+        raise Refused("DOUBTS_ALTERED", "the common list or that of the device is missing")
+    as_of = min([record["time"], *((seconds + TAI_MINUS_UTC) * SECOND for seconds in lines.stamps.values())])
+    return Doubts(len(recoveries), entry["index"], own["device"], as_of, record["complete"],
+                  common["doubts"] + own["doubts"])
+
+
+def applies(doubt: dict, certificates: list[tuple[str, int, int]], moment: int) -> bool:
+    """`certificates`: node, `earliest` and `latest` of each certificate on which the answer about `moment` rests."""
+    def overlaps(earliest: int, latest: int) -> bool:
+        return doubt.get("since", latest) <= latest and earliest <= doubt["until"]
+
+    if doubt.get("amendment", {}).get("kind") == "withdrawn":
+        return False
+    if doubt["cause"] == "unitKey":
+        return overlaps(moment, moment)
+    return (doubt["cause"] == "recovery" and overlaps(moment, moment)) or any(
+        doubt.get("node", node) == node and overlaps(earliest, latest) for node, earliest, latest in certificates)
+
+
+def _read_list(data: bytes) -> dict:
+    fields = cbor.record(cbor.decode(data), {"salt": bytes, "doubts": list}, {"device": str})
+    for doubt in fields["doubts"]:
+        if cbor.record(doubt, DOUBT, DOUBT_OPTIONAL)["cause"] not in CAUSES:
+            raise Malformed("a doubt of an unknown cause")
+        if "amendment" in doubt and cbor.record(doubt["amendment"], AMENDMENT)["kind"] not in ("corrected", "withdrawn"):
+            raise Malformed("an amendment of an unknown kind")
+    return fields
