@@ -5,7 +5,7 @@ import { orNull } from '../../src/base/cbor-reader.js';
 import { builtinLeapTable, type LeapTable } from '../../src/time/leap-table.js';
 import { taiNs } from '../../src/time/types.js';
 import { formatUtc } from '../../src/time/utc-label.js';
-import { doubtSentences } from '../../src/verify/answer/doubt-words.js';
+import { doubtSentences } from '../../src/verify/answer/findings-words.js';
 import { leapTableOf } from '../../src/verify/answer/leap-seconds.js';
 import { integerOf, readMeasurementRecord, recordOf } from '../../src/verify/audit-records.js';
 import { decodeBracket, type Bracket } from '../../src/verify/bracket.js';

@@ -6,7 +6,8 @@
 import { existsSync } from 'node:fs';
 import { hexOf } from '../../src/base/bytes.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import type { EvidenceSource, FetchedDoubts } from '../../src/auditor/evidence-source.js';
+import type { EvidenceSource } from '../../src/auditor/evidence-source.js';
+import type { FetchedDoubts } from '../../src/operator/doubts.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
 import { isDoubtsFile, readQuestion, type Asked } from '../../src/verify/moment.js';
 import { decodeReceipt } from '../../src/verify/receipt.js';
@@ -92,7 +93,7 @@ async function withSource<T>(
 async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts) {
   const name = `${out}.doubts`;
   if (doubts.ok) await replaceFile(name, doubts.file, 0o644);
-  const fields: Fields = [['doubts file', doubts.ok ? name : `not written: ${doubts.message}`]];
+  const fields: Fields = [['doubts file', doubts.ok ? name : `not written. ${doubts.message}`]];
   return { fields, document: doubts.ok ? { doubts: name } : { doubts: null, doubtsMissing: doubts.message } };
 }
 
@@ -128,17 +129,18 @@ async function getBracket(flags: Wanted, session: Session, asked: Asked): Promis
   if ('ok' in question) throw usageError(`--token: ${question.message}`);
   const given = resolveFlags(flags, session).genesis;
   const { evidenceOfMoment } = await import('../../src/auditor/evidence-source.js');
-  const { bracket, doubts, files, genesisFile, name } = await withSource(flags, session, (source) =>
+  const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(flags, session, (source) =>
     evidenceOfMoment(source, asked, question.when),
   );
   const { writeTogether } = await import('../../src/operator/new-files.js');
   writeTogether([{ file, contents: bracket }]);
-  const { document, fields } = await writeDoubts(flags, doubts);
+  const { document, fields } = await writeDoubts(flags, fetched);
   // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
   const { genesis, hash } =
     given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
   answerMoment({ flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined }, files, asked, {
     name,
+    inLog,
     fields: [['bracket', file], ...fields],
     document: { bracket: file, ...document },
   });

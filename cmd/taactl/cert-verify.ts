@@ -16,6 +16,7 @@ import {
   verifyCertificateBundle,
   type VerifiedBundle,
 } from '../../src/verify/certificate-bundle.js';
+import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import { verifyDoubts } from '../../src/verify/doubts/file.js';
 import type { Genesis } from '../../src/verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked } from '../../src/verify/moment.js';
@@ -102,6 +103,8 @@ export interface Details {
   readonly document: Readonly<Record<string, Json>>;
   /** The name of the device in the register. */
   readonly name?: string;
+  /** Doubts that the log shows and no file proves. */
+  readonly inLog?: readonly Doubt[];
 }
 
 /** The moment that the flags name, or null. */
@@ -127,7 +130,7 @@ function evidenceIn(name: string, receipt?: string): Uint8Array {
 
 /** Prints what the evidence says of the moment. */
 export function answerMoment(run: Run, files: readonly Uint8Array[], asked: Asked, details: Details): void {
-  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier);
+  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog);
   if (!judged.ok) {
     refused(run, judged, details);
     return;

@@ -128,18 +128,18 @@ async function askedLater(
   const { device } = audited;
   const { LogReader } = await import('../../src/operator/log-reader.js');
   const { laterKnown, laterFindings } = await import('../../src/auditor/later-known.js');
-  const { clusterSource } = await import('../../src/auditor/evidence-source.js');
+  const { clusterSource, currentDoubts } = await import('../../src/auditor/evidence-source.js');
   const given = resolveFlags(flags, session).genesis;
   return withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     const source = clusterSource(connection, await deviceNamed(connected, device));
     const certified = { serial, device, sequence, node: auditor.node, measuredAt: measuredAt.earliest };
     const known = await laterKnown(new LogReader(connection), certified);
-    const fetched = await source.doubts();
-    const { genesis } =
-      given === undefined ? verifyGenesis(await source.genesisFile(), nodeVerifier) : readGenesisFile(given);
-    const findings = laterFindings(statement, fetched.ok ? fetched.file : null, trustOfGenesis(genesis));
-    return { ...known, name: source.name, findings, lack: fetched.ok ? null : fetched.message };
+    const theirs = verifyGenesis(await source.genesisFile(), nodeVerifier);
+    const doubts = await currentDoubts(source, theirs.genesis);
+    const { genesis } = given === undefined ? theirs : readGenesisFile(given);
+    const findings = laterFindings(statement, doubts, trustOfGenesis(genesis));
+    return { ...known, name: source.name, findings, lack: doubts.fetched.ok ? null : doubts.fetched.message };
   });
 }
 
@@ -148,7 +148,8 @@ function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly 
   const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
   const head = renderFields([
     ['confirmed by', confirmed],
-    ...(lack === null ? lineFields(doubts) : [['doubts', `unknown: ${lack}`] as const]),
+    ...lineFields(doubts),
+    ...(lack === null ? [] : [['doubts file', `none. ${lack}`] as const]),
     [
       'corrections',
       corrections.length === 0 ? 'none yet' : `${corrections.length} (they change no certificate)`,

@@ -1,24 +1,27 @@
 /** The evidence of one device, from a running cluster or from a copied data directory. `taactl cert get` and the console use it. */
 
+import { orNull } from '../base/cbor-reader.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Connection } from '../operator/connection.js';
 import { nameOf } from '../operator/device-name.js';
+import { fetchDoubtsFile, type FetchedDoubts } from '../operator/doubts.js';
 import { LogReader } from '../operator/log-reader.js';
 import { OwnLog } from '../operator/own-log.js';
 import { decodeBracket, encodeBracket } from '../verify/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '../verify/certificate-bundle.js';
-import { verifyGenesis } from '../verify/genesis.js';
+import type { Doubt } from '../verify/doubts/doubt.js';
+import { decodeDoubtsFile } from '../verify/doubts/file.js';
+import { readDoubtRootRecord } from '../verify/doubts/lists.js';
+import { RpcError } from '../wire/rpc-error.js';
+import { verifyGenesis, type Genesis } from '../verify/genesis.js';
 import { judgeMoment, type Asked, type Question } from '../verify/moment.js';
 import { bracketFromLog } from './bracket-from-log.js';
 import type { DirectoryLog } from './directory-log.js';
+import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf } from './receipt-from-log.js';
 
-/** A cluster of before state machine version 7 has no doubts file, and `message` says so. */
-export type FetchedDoubts =
-  { readonly ok: true; readonly file: Uint8Array } | { readonly ok: false; readonly message: string };
-
-const noDoubtsFile = (): Promise<FetchedDoubts> =>
-  Promise.resolve({ ok: false, message: 'the nodes do not give one' });
+/** Where no node has an index, doubts are sought only in a log that can be read within a minute or so. */
+const MAX_SEARCHED_LEAVES = 500_000;
 
 export interface EvidenceSource {
   /** Of the device, in the register. */
@@ -26,6 +29,8 @@ export interface EvidenceSource {
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
   readonly bracket: (when: Question['when']) => Promise<Uint8Array>;
   readonly doubts: () => Promise<FetchedDoubts>;
+  /** Null for a subscriber, who cannot read the records that cause doubts. */
+  readonly wholeLog: Parameters<typeof doubtsFromLog>[0] | null;
   readonly genesisFile: () => Promise<Uint8Array>;
 }
 
@@ -44,27 +49,54 @@ export function clusterSource(
     name: nameOf(client),
     receipt: (sequence) => receiptOf(reader, device, sequence),
     bracket: (when) => bracketFromLog(reader, device, when, Number(lastSequence)),
-    doubts: noDoubtsFile,
+    doubts: () => fetchDoubtsFile(connection, device),
+    wholeLog: connection.isOfSubscriber ? null : reader,
     genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
   };
 }
 
 export const directorySource = (
-  log: DirectoryLog & { readonly genesisFile: Uint8Array },
+  log: DirectoryLog & Parameters<typeof doubtsFileFromLog>[0] & { readonly genesisFile: Uint8Array },
   client: Device,
 ): EvidenceSource => ({
   name: nameOf(client),
   receipt: (sequence) => receiptFromLog(log, client.device, sequence),
   bracket: (when) => bracketFromLog(log, client.device, when),
-  doubts: noDoubtsFile,
+  doubts: () => doubtsFileFromLog(log, client.device),
+  wholeLog: log,
   genesisFile: () => Promise.resolve(log.genesisFile),
 });
 
-export interface MomentEvidence {
+export interface CurrentDoubts {
+  readonly fetched: FetchedDoubts;
+  /** What the log shows, if there is no complete doubts file and the log can be searched. */
+  readonly inLog: readonly Doubt[];
+}
+
+/** A cluster that cannot prove its doubts yet still has their causes in its log, and must not say yes in spite of them. */
+export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
+  const { wholeLog } = source;
+  const fetched = await source.doubts();
+  const file = fetched.ok ? orNull(() => decodeDoubtsFile(fetched.file)) : null;
+  const isComplete = file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
+  if (isComplete || wholeLog === null) return { fetched, inLog: [] };
+  const size = await wholeLog.size();
+  try {
+    const found = await doubtsFromLog(wholeLog, size, members, () => {
+      if (size > MAX_SEARCHED_LEAVES) throw new RpcError('NOT_FOUND', 'the log has no index');
+    });
+    return { fetched, inLog: found.doubts() };
+  } catch (error) {
+    // The answer then says that doubts are missing.
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return { fetched, inLog: [] };
+    throw error;
+  }
+}
+
+export interface MomentEvidence extends CurrentDoubts {
   readonly name: string;
   readonly bracket: Uint8Array;
-  readonly doubts: FetchedDoubts;
-  /** Both, as `judgeMoment` takes them. */
+  /** The bracket and the doubts file, as `judgeMoment` takes them. */
   readonly files: readonly Uint8Array[];
   /** As the source has it. */
   readonly genesisFile: Uint8Array;
@@ -76,19 +108,14 @@ export async function evidenceOfMoment(
   asked: Asked,
   when: Question['when'],
 ): Promise<MomentEvidence> {
-  const plain = await source.bracket(when);
-  // After the bracket, so that it knows every compromise that the bracket shows.
-  const doubts = await source.doubts();
   const genesisFile = await source.genesisFile();
-  const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
-  const bracket = doubts.ok ? withDoubt(plain, doubts.file, asked, trust) : plain;
-  return {
-    name: source.name,
-    bracket,
-    doubts,
-    files: doubts.ok ? [bracket, doubts.file] : [bracket],
-    genesisFile,
-  };
+  const { genesis } = verifyGenesis(genesisFile, nodeVerifier);
+  const plain = await source.bracket(when);
+  // After the bracket, so that the file knows every compromise that the bracket shows.
+  const { fetched, inLog } = await currentDoubts(source, genesis);
+  const bracket = fetched.ok ? withDoubt(plain, fetched.file, asked, trustOfGenesis(genesis)) : plain;
+  const files = fetched.ok ? [bracket, fetched.file] : [bracket];
+  return { name: source.name, bracket, fetched, inLog, files, genesisFile };
 }
 
 /**

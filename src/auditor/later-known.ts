@@ -10,6 +10,7 @@ import { nodeVerifier } from '../base/crypto.js';
 import { findingsOfCertificate, newestDoubts, type Findings } from '../verify/answer/findings.js';
 import type { BundleTrust } from '../verify/certificate-bundle.js';
 import type { TimeAuditStatement } from '../verify/statement.js';
+import type { CurrentDoubts } from './evidence-source.js';
 import { ProofError } from './leaf-proof.js';
 import { viewRecord } from './record-view.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
@@ -63,22 +64,21 @@ export async function laterKnown(reader: LogReader, certified: Certified): Promi
 
 /**
  * Whether the cluster now knows a doubt about the certificate.
- * @param doubtsFile as the cluster gave it; null if it has none
  * @throws ProofError if the file does not verify
  */
 export function laterFindings(
   statement: TimeAuditStatement,
-  doubtsFile: Uint8Array | null,
+  { fetched, inLog }: CurrentDoubts,
   trust: BundleTrust,
 ): Findings {
   const file = newestDoubts(
-    doubtsFile === null ? [] : [doubtsFile],
+    fetched.ok ? [fetched.file] : [],
     statement.audited.device,
     trust,
     nodeVerifier,
   );
   if (file?.ok === false) throw new ProofError(file.message);
-  return findingsOfCertificate(file, statement, 0);
+  return findingsOfCertificate({ file, inLog }, statement, 0);
 }
 
 function confirmationOf(leaf: Uint8Array, { device, sequence }: Certified): string | null {

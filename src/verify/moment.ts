@@ -22,6 +22,7 @@ import {
   certificateOf,
   findingsOf,
   newestDoubts,
+  type DoubtSources,
   type Findings,
   type OtherDeviceRefusal,
 } from './answer/findings.js';
@@ -34,7 +35,8 @@ import {
 } from './answer/leap-seconds.js';
 import { decodeBracket } from './bracket.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from './certificate-bundle.js';
-import { decodeDoubtsFile, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
+import type { Doubt } from './doubts/doubt.js';
+import { decodeDoubtsFile, type DoubtsRefusal } from './doubts/file.js';
 import { auditsAround } from './moment-audits.js';
 import { judgeClock, type ClockAnswer } from './moment-clock.js';
 import {
@@ -106,6 +108,7 @@ export type MomentRefusal =
 /**
  * @param files receipts of one device or its bracket, and its doubts file, in any order. Of several doubts files the newest counts
  * @param trust without `at`: the evidence is judged for its own moment
+ * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
  * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
  */
 export function judgeMoment(
@@ -113,6 +116,7 @@ export function judgeMoment(
   asked: Asked,
   trust: BundleTrust,
   verifier: SignatureVerifier,
+  inLog: readonly Doubt[] = [],
 ): JudgedMoment | MomentRefusal {
   const question = readQuestion(asked);
   if ('ok' in question) return question;
@@ -144,7 +148,7 @@ export function judgeMoment(
   const answers = [clockAnswer(parts), issuingAnswer(parts), signerAnswer(parts)];
   return {
     ok: true,
-    ...conclude(answers, missingIn(parts), findingsAbout(parts, evidence, doubtsFile), evidence.signedAt),
+    ...conclude(answers, missingIn(parts), findingsAbout(parts, evidence, { file: doubtsFile, inLog }), evidence.signedAt),
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(statements),
@@ -191,7 +195,7 @@ function missingIn({ after, failure, issuing }: MomentParts): readonly Missing[]
 function findingsAbout(
   { moment, signer, inForce, before, after }: MomentParts,
   { device, recoveries, restrictions }: Evidence,
-  file: VerifiedDoubts | null,
+  sources: DoubtSources,
 ): Findings {
   const tokenKey = signer?.registered === true ? sha256(signer.unit.spki) : undefined;
   const certificates = [inForce, before, after].flatMap((audit) =>
@@ -199,7 +203,7 @@ function findingsAbout(
   );
   const compromises = restrictions.filter(({ kind }) => kind === 'keyCompromised');
   return findingsOf(
-    file,
+    sources,
     { device, moment, tokenKey, certificates },
     {
       time: moment.latest,

@@ -53,9 +53,9 @@ async function evidenceOf(
   own: Uint8Array | null,
 ): Promise<api.Evidence> {
   const { source, question, when, label } = await readQuestion(asked, connection);
-  const { name, files, doubts, genesisFile } = await evidenceOfMoment(source, question, when);
+  const { name, files, fetched, inLog, genesisFile } = await evidenceOfMoment(source, question, when);
   const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
-  const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier);
+  const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier, inLog);
   if (!judged.ok)
     throw 'messageJa' in judged
       ? new Refusal('MALFORMED_MESSAGE', judged.message)
@@ -71,7 +71,7 @@ async function evidenceOf(
     title,
     scope,
     lines: lines.map(({ label, text, tone = 'plain' }) => ({ label, text, tone: tones[tone] })),
-    hasDoubtsFile: doubts.ok,
+    hasDoubtsFile: fetched.ok,
     before: judged.before && auditIn(judged.before),
     after: judged.after && auditIn(judged.after),
   };

@@ -90,8 +90,9 @@ export function conclude(
   const answer = worstOf(parts, doubts) ?? (lacking.length === 0 ? 'yes' : 'provisional');
   const covered = answer === 'yes' || answer === 'provisional';
   const asOf = doubts.asOf ?? signedAt;
-  // A no rests on the evidence, which may be newer than the doubts.
-  const knownAt = covered || answer === 'inDoubt' || asOf > signedAt ? asOf : signedAt;
+  // A no rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
+  const isByFile = covered || (answer === 'inDoubt' && doubts.unproven.length === 0);
+  const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
   return { answer, covered, missing: covered ? lacking : [], doubts, knownAt };
 }
 

@@ -27,7 +27,7 @@ export function judgeCertificate(
   const { device } = statement.audited;
   const file = newestDoubts(doubtsFiles, device, trust, verifier);
   if (file?.ok === false) return file;
-  const doubts = findingsOfCertificate(file, statement, recoveries.length);
+  const doubts = findingsOfCertificate({ file, inLog: [] }, statement, recoveries.length);
   return {
     ok: true,
     ...conclude([statement.verdict === 'pass' ? 'yes' : 'no'], [], doubts, signedAtOf(lines)),

@@ -4,6 +4,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TaiNs } from '../../time/types.js';
 import type { BundleTrust } from '../certificate-bundle.js';
 import type { TimeAuditStatement } from '../statement.js';
+import { isSameDoubt } from '../doubts/causes.js';
 import { doubtsAbout, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 
@@ -21,6 +22,8 @@ export interface Findings {
   readonly asOf: TaiNs | null;
   /** The doubts that apply. They count in every state. */
   readonly standing: readonly Doubt[];
+  /** Those of `standing` that the caller read from the log, and that no doubts file proves. */
+  readonly unproven: readonly Doubt[];
   /** Doubts that applied until people withdrew them or corrected their period. */
   readonly lifted: readonly Doubt[];
 }
@@ -61,17 +64,29 @@ export interface Horizon {
   readonly leaf: number;
 }
 
-export function findingsOf(file: VerifiedDoubts | null, query: DoubtQuery, horizon: Horizon): Findings {
-  if (file === null) return { state: 'missing', asOf: null, standing: [], lifted: [] };
-  const recoveries = file.recoveries.length - horizon.recoveries;
-  const isOutdated =
-    file.asOf < horizon.time || recoveries < 0 || (recoveries === 0 && file.leaf < horizon.leaf);
+export interface DoubtSources {
+  readonly file: VerifiedDoubts | null;
+  /** What the log shows where the cluster has no complete doubts file. It can only make an answer worse. */
+  readonly inLog: readonly Doubt[];
+}
+
+export function findingsOf({ file, inLog }: DoubtSources, query: DoubtQuery, horizon: Horizon): Findings {
+  const proven = file?.doubts ?? [];
+  const further = inLog.filter((doubt) => !proven.some((one) => isSameDoubt(one, doubt)));
+  const unproven = doubtsAbout(further, query);
   return {
-    state: !file.complete ? 'unknown' : isOutdated ? 'outdated' : 'current',
-    asOf: file.asOf,
-    standing: doubtsAbout(file.doubts, query),
-    lifted: liftedDoubtsAbout(file.doubts, query),
+    state: file === null ? 'missing' : stateOf(file, horizon),
+    asOf: file?.asOf ?? null,
+    standing: [...doubtsAbout(proven, query), ...unproven],
+    unproven,
+    lifted: liftedDoubtsAbout(proven, query),
   };
+}
+
+function stateOf({ complete, asOf, leaf, recoveries }: VerifiedDoubts, horizon: Horizon): Findings['state'] {
+  if (!complete) return 'unknown';
+  const further = recoveries.length - horizon.recoveries;
+  return asOf < horizon.time || further < 0 || (further === 0 && leaf < horizon.leaf) ? 'outdated' : 'current';
 }
 
 export const certificateOf = ({
@@ -84,12 +99,12 @@ export const certificateOf = ({
 
 /** @param recoveries how many its receipt shows */
 export const findingsOfCertificate = (
-  file: VerifiedDoubts | null,
+  sources: DoubtSources,
   statement: TimeAuditStatement,
   recoveries: number,
 ): Findings =>
   findingsOf(
-    file,
+    sources,
     { device: statement.audited.device, certificates: [certificateOf(statement)] },
     { time: statement.measuredAt.latest, recoveries, leaf: -1 },
   );

@@ -6,7 +6,7 @@ import { taiNs } from '../../time/types.js';
 import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
 import type { JudgedCertificate } from './certificate.js';
-import { doubtLines, doubtReason, missingLines, missingNames } from './doubt-words.js';
+import { doubtLines, doubtReason, missingLines, missingNames } from './findings-words.js';
 import { partsOf, type Part } from './part-words.js';
 import { refusalReason, type Refusal } from './refusal-words.js';
 import {

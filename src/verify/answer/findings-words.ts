@@ -65,9 +65,14 @@ export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Said {
   );
 }
 
+const onlyInLog = said(
+  'This was read from the log. The files do not show it until the TAA is at state machine version 7 and has entered its earlier doubts (taactl doubt enter), so tell whoever gets them.',
+  'これはログから読み取ったものです。TAA が状態機械の版 7 になり、以前の疑義を登録する（taactl doubt enter）までは、ファイルに反映されません。ファイルを渡す相手に必ず伝えてください。',
+);
+
 export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Line[] {
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
-  const { state, standing, lifted } = doubts;
+  const { state, standing, unproven, lifted } = doubts;
   const label = said('Doubts', '疑義');
   const none: Line = {
     field: 'doubts',
@@ -84,7 +89,7 @@ export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Lin
       field: 'doubt',
       label,
       tone: 'bad',
-      text: doubtSentences(doubt, leapTable),
+      text: joined(doubtSentences(doubt, leapTable), unproven.includes(doubt) ? onlyInLog : null),
     })),
     ...lifted.map((doubt) => ({
       field: 'former doubt',
