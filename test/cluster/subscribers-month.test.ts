@@ -76,7 +76,7 @@ act('the cluster is upgraded, and learns whom to tell', async (t) => {
   mailServer = new MailServer(mailDirectory, port);
   await mailServer.start();
   const smtp = { server: `127.0.0.1:${port}`, tls: 'none', sender: 'TAA <notices@taa.example>' };
-  cluster = await LabCluster.start({ ...stage(), notices: { smtp } });
+  cluster = await LabCluster.start({ ...stage(), notices: { smtp, issuer: 'Midori Time Audit' } });
   await until(
     'every member knows version 6',
     async () => (await admin('node', 'raise-version', '6')).code === 0,
@@ -201,6 +201,18 @@ act('one looks up the failure, and nothing of the other', async (t) => {
   const audits = (await history('acme-1')).json()['audits'] as { result: string; offsetMs: number }[];
   t.true(audits.some(({ result, offsetMs }) => result === 'failed' && Math.round(offsetMs / 1000) === 2));
   t.regex((await history('yamada-1')).err, /no device yamada-1/);
+
+  const asSubscriber = commandLine(cluster, { holder });
+  const [pdf, html] = [join(directory, 'own.pdf'), join(directory, 'own.html')];
+  await asSubscriber('report', 'get', 'acme', month, '--out', pdf);
+  t.true(readFileSync(pdf).equals(readFileSync(join(directory, `report-acme-${month}-1.pdf`))), 'as mailed');
+  await asSubscriber('report', 'get', 'acme', month, '--format', 'html', '--out', html);
+  const page = readFileSync(html, 'utf8');
+  t.true(page.includes('Midori Time Audit'));
+  const [, printed = ''] = /taactl (report verify [^\n<]+)/.exec(page) ?? [];
+  const verified = await asSubscriber(...printed.split(' '));
+  t.is(verified.code, 0, verified.err);
+  t.true(page.includes(/[0-9a-f]{64}/.exec(verified.out)?.[0] ?? 'no hash was printed'));
 });
 
 act('an operator gets the very pages that were sent', async (t) => {

@@ -8,6 +8,8 @@ import { durNs } from '../../src/time/types.js';
 import { recordOf } from '../../src/verify/audit-records.js';
 import { MS, S } from '../authority/cluster.js';
 import { comparison } from '../authority/confirmation-story.js';
+import { recover, releasing } from '../report/concern-stories.js';
+import { MonthLog } from '../report/month-log.js';
 import { AuditedDevice } from '../verify/audited-device.js';
 
 const ALL: Omit<AuditQuestion, 'device'> = {
@@ -186,4 +188,23 @@ test('the trend of a clock has the same extremes by minutes and by days, from st
     [9n, 9n],
   ]);
   t.deepEqual(ranges(1000n * 86_400n * S), [[-7n, 9n]]);
+});
+
+test('audits on both sides of the jump at a recovery are read with their ends', (t) => {
+  const log = new MonthLog('2026-10-01', 7);
+  const device = log.register('tsa', '2026-10-02');
+  for (const day of ['03', '04']) log.audit(device, 'tsa', `2026-10-${day}`);
+  recover(log, '2026-11-01');
+  log.order('2026-11-02', releasing(log, device));
+  for (const day of ['03', '04', '05']) log.audit(device, 'tsa', `2026-11-${day}`);
+  const { leaves } = log.cluster;
+  const stored = stretchesOf(leaves, leaves.length);
+  // An end that is not matched with its row makes every later row of the stretch wait in memory.
+  t.deepEqual(
+    stored[0]?.auditsOf(device).map(({ kind }) => kind),
+    Array(5).fill('measured'),
+  );
+  const { audits } = auditsIn(stored, { ...ALL, device });
+  t.deepEqual(audits, rowsFrom(leaves.map((leaf, index) => ({ index, leaf }))));
+  t.true((audits[2]?.sequence ?? 0) > 10_000_000);
 });

@@ -1,7 +1,8 @@
 /** A log of real records, made by the state machine in virtual time. Instants are UTC labels. */
 
+import type { Order } from '../../src/authority/orders/index.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
-import { durNs, taiNs, type TaiNs } from '../../src/time/types.js';
+import { durNs, taiNs, type ClockState, type TaiNs } from '../../src/time/types.js';
 import { parseUtc } from '../../src/time/utc-label.js';
 import { deriveReport, type DerivedReport, type ReportLog } from '../../src/report/derive.js';
 import { scannedLog } from '../../src/report/scan.js';
@@ -11,9 +12,12 @@ import {
   Cluster,
   MS,
   S,
+  detailOf,
+  eventsOf,
   factsOf,
   genesisOf,
   registration,
+  runOf,
   sessionId,
   sign,
   keyOf,
@@ -32,8 +36,8 @@ export class MonthLog {
   #requests = 0;
 
   /** @param born when the cluster was */
-  constructor(born = '2026-10-01') {
-    const genesis = { ...genesisOf(), createdAt: at(born), stateMachineVersion: 6 };
+  constructor(born = '2026-10-01', stateMachineVersion = 6) {
+    const genesis = { ...genesisOf(), createdAt: at(born), stateMachineVersion };
     this.cluster = new Cluster(genesis);
     this.cluster.now = at(born);
     this.synchronised('n1', born);
@@ -48,17 +52,47 @@ export class MonthLog {
 
   /** The clock of a node knows the time. */
   synchronised(node: string, label: string, taiMinusUtc = 37): void {
+    this.#transition(node, label, { from: 'acquiring', to: 'synchronised' }, taiMinusUtc);
+  }
+
+  /** The clock of a node finds that it was wrong. */
+  quarantined(node: string, label: string): void {
+    this.#transition(node, label, { from: 'synchronised', to: 'quarantined' }, 37);
+  }
+
+  #transition(
+    node: string,
+    label: string,
+    change: { readonly from: ClockState; readonly to: ClockState },
+    taiMinusUtc: number,
+  ): void {
     const now = this.#reach(label);
     const [earliest, best, latest] = [taiNs(now - MS), taiNs(now), taiNs(now + MS)];
     this.cluster.propose(node, {
       kind: 'clockTransition',
-      from: 'acquiring',
-      to: 'synchronised',
+      ...change,
       clock: {
         ...{ earliest, best, latest, epoch: 1, samples: 4, rhoPpb: 15_000, taiMinusUtc },
         ...{ leap: 'none', unmonitored: true, peers: 'agree' },
       },
     });
+  }
+
+  /** An order of an administrator that must be accepted. @returns the leaf of its record */
+  order(label: string, order: Order): number {
+    this.#reach(label);
+    const step = this.cluster.order('ada', order);
+    const leaf = eventsOf(step, 'accepted')[0]?.leaf;
+    if (leaf == null) throw new Error(`${order.command} was refused: ${step.reason} ${detailOf(step)}`);
+    return leaf;
+  }
+
+  /** Every member starts a newer program, and the version is raised. @returns the leaf of that record */
+  raise(label: string, version: number): number {
+    this.#reach(label);
+    for (const { id } of this.cluster.genesis.members)
+      this.cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: version });
+    return this.order(label, { command: 'raiseVersion', version });
   }
 
   register(name: string, label: string, subscriber = 's-1'): string {

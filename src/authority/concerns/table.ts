@@ -18,10 +18,10 @@ export const concerns = {
   keyCompromised: { title: { en: 'Key reported as stolen', ja: '鍵の危殆化' } },
   doubt: { title: { en: 'Certificates in doubt', ja: '時刻差証明書の疑義' } },
   recordsLost: { title: { en: 'Records lost', ja: '記録の消失' } },
-  incident: { title: { en: 'Incident', ja: '障害' } },
   emergency: { title: { en: 'Emergency interruption', ja: '緊急停止' } },
   hold: { title: { en: 'Held after a recovery', ja: '復旧後の保留' } },
   stop: { title: { en: 'Ordered to stop', ja: '発行停止の指示' } },
+  incident: { title: { en: 'Incident', ja: '障害' } },
   keySuspended: { title: { en: 'Key suspended', ja: '鍵の一時停止' } },
   interruption: { title: { en: 'Planned interruption', ja: '計画停止' } },
   termination: { title: { en: 'End of the service', ja: 'サービスの終了' } },
@@ -57,10 +57,11 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   doubtsEntered: ['doubt'],
   deregistration: ['stop', 'keySuspended', 'hold'],
 
-  // These cause no doubt, but they say who had a stolen key and from when the state machine keeps doubts.
+  // These cause no doubt, but they say who had a stolen key, which nodes certify, and from when the state machine keeps doubts.
   units: ['doubt'],
   issuerRenewed: ['doubt'],
   membershipOrder: ['doubt'],
+  membershipChanged: ['doubt'],
   genesis: ['doubt'],
   versionRaised: ['doubt'],
 
@@ -110,7 +111,6 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   person: NOBODY,
   keyDestroyed: NOBODY,
   doubtRoot: NOBODY,
-  membershipChanged: NOBODY,
   membershipAttested: NOBODY,
   membershipAnomaly: NOBODY,
   nodeStarted: NOBODY,

@@ -1,6 +1,8 @@
 /** What makes evidence unreliable: stolen keys, and the doubts that src/verify/doubts derives from them and from other causes. */
 
 import { hexOf } from '../../base/bytes.js';
+import type { CborValue } from '../../base/cbor.js';
+import { isMap } from '../../base/cbor-reader.js';
 import { taiNs } from '../../time/types.js';
 import { isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
@@ -17,12 +19,18 @@ export class Doubts implements ConcernReader {
   readonly #scope: DoubtScope;
   /** The record that gave each doubt its present form. A doubt is replaced whenever it changes. */
   readonly #revised = new WeakMap<Doubt, number>();
+  /** A witness certifies nothing, so a doubt about its clock concerns no subscriber. */
+  readonly #witnesses = new Set<unknown>();
 
   constructor(scope: DoubtScope) {
     this.#scope = scope;
   }
 
   add({ leaf, map }: LogRecord): void {
+    const members = map.get('members');
+    for (const member of Array.isArray(members) ? (members as readonly CborValue[]) : [])
+      if (isMap(member) && member.get('kind') === 'witness')
+        this.#witnesses.add(member.get('id') ?? member.get('node'));
     const before = this.log.recorded;
     this.log.inspect(leaf, map);
     const after = this.log.recorded;
@@ -36,18 +44,20 @@ export class Doubts implements ConcernReader {
 
   /** One for each device that a doubt names, so that no subscriber learns of another's. */
   all(): readonly Tracked[] {
-    return this.list.flatMap((doubt) => {
-      const { id, cause, since, until, reported, devices } = doubt;
-      const [node, withdrawn, revised] = [
-        doubt.node ?? '',
-        isWithdrawn(doubt),
-        this.#revised.get(doubt) ?? id,
-      ];
-      const said = { number: id, cause, node, since, until, open: !withdrawn, withdrawn, revised };
-      return (devices.length === 0 ? [''] : devices).map((device) =>
-        begunBy({ leaf: id, time: reported }, { ...said, device }),
-      );
-    });
+    return this.list
+      .filter(({ node }) => !this.#witnesses.has(node))
+      .flatMap((doubt) => {
+        const { id, cause, since, until, reported, devices } = doubt;
+        const [node, withdrawn, revised] = [
+          doubt.node ?? '',
+          isWithdrawn(doubt),
+          this.#revised.get(doubt) ?? id,
+        ];
+        const said = { number: id, cause, node, since, until, open: !withdrawn, withdrawn, revised };
+        return (devices.length === 0 ? [''] : devices).map((device) =>
+          begunBy({ leaf: id, time: reported }, { ...said, device }),
+        );
+      });
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { concernKinds } from '../../authority/concerns/table.js';
 import { concernTitle, kindTitle } from '../../authority/concerns/titles.js';
+import { safeText } from '../../base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
@@ -79,13 +80,14 @@ function cellsOf(row: readonly [ReportedConcern, ...ReportedConcern[]], shown: S
   const [concern] = row;
   const { number, since, until, withdrawn, reason } = concern;
   const title = concernTitle(concern, language);
-  const numbered = number === 0 ? title : words.numbered(title, number);
+  const kind = kindTitle(concern.kind, language);
+  const numbered = number === 0 ? title : `${words.numbered(kind, number)}${title.slice(kind.length)}`;
   return [
     withdrawn ? words.withdrawn(numbered) : numbered,
     whomOf(row, shown),
     since === null ? words.unknown : utc(since),
     until === null ? words.goesOn : utc(until),
-    reason,
+    safeText(reason),
   ];
 }
 
@@ -93,5 +95,5 @@ function whomOf(row: readonly [ReportedConcern, ...ReportedConcern[]], { names, 
   const [{ device, node, site }] = row;
   if (row.length > MAX_NAMED && device !== '') return words.deviceCount(countText(row.length));
   if (device !== '') return row.map((concern) => nameOf(names, concern.device)).join(', ');
-  return node !== '' ? words.ofNode(node) : site !== '' ? words.ofSite(site) : words.allDevices;
+  return node !== '' ? words.ofNode(node) : site !== '' ? words.ofSite(site) : '';
 }

@@ -1,5 +1,8 @@
 /** What is told of a single device: its month as a plot, and everything that was not as it should be. */
 
+import { kindTitle } from '../../authority/concerns/titles.js';
+import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { safeText } from '../../base/safe-text.js';
 import { daysOf } from '../../time/month.js';
 import type { DeviceReport } from '../core/format.js';
 import { countText, lengthText, rangeText } from './figures.js';
@@ -116,7 +119,7 @@ function stops(device: DeviceReport, shown: Shown): readonly Block[] {
     utc(from),
     utc(to),
     order.toString(),
-    reason,
+    reason === HOLD_REASON ? kindTitle('hold', shown.language) : safeText(reason),
   ]);
   return listed(words.stops, columns, rows, 0, shown);
 }

@@ -1,6 +1,7 @@
 /** What a rendering may show beside the report: names and texts that are kept apart from it, and can be erased. */
 
 import { hexOf } from '../../base/bytes.js';
+import { safeLines, safeText } from '../../base/safe-text.js';
 import type { MonthlyReport } from '../core/format.js';
 import { formatMonth } from '../../time/month.js';
 
@@ -28,6 +29,19 @@ export const withoutNames = ({ cluster, subscriber }: MonthlyReport): ReportName
   subscriber,
   devices: new Map(),
   notes: new Map(),
+});
+
+/** Each name as one line, and every text in the order in which it is stored. */
+export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): ReportNames => ({
+  issuer: safeText(issuer),
+  subscriber: safeText(subscriber),
+  devices: new Map(
+    Array.from(devices, ([id, { name, units }]) => [
+      id,
+      { name: safeText(name), units: units.map(safeText) },
+    ]),
+  ),
+  notes: new Map(Array.from(notes, ([hash, text]) => [hash, safeLines(text)])),
 });
 
 export const nameOf = ({ devices }: ReportNames, device: string): string =>

@@ -1,5 +1,6 @@
 /** The parts of a page in their order. HTML and PDF show the same ones. */
 
+import { safeText } from '../../base/safe-text.js';
 import type { Drawing } from './drawing.js';
 
 export interface Column {
@@ -41,7 +42,7 @@ export interface Page {
 const bidiControls = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
 /** A name within a sentence: whatever direction it is written in, the sentence keeps its own. */
-export const isolated = (name: string): string => `\u2068${name.replace(/[\u2066-\u2069]/g, '')}\u2069`;
+export const isolated = (name: string): string => `\u2068${safeText(name)}\u2069`;
 
 /** For places that know no directions. */
 export const withoutDirections = (text: string): string => text.replace(bidiControls, '');

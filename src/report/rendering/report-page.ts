@@ -17,7 +17,7 @@ import {
   utcLabels,
 } from './figures.js';
 import { monthPlot } from './month-plot.js';
-import { documentNumber, nameOf, noteOf, type Language, type ReportNames } from './names.js';
+import { documentNumber, nameOf, noteOf, safeNames, type Language, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
 import { wordsIn, type Words } from './words.js';
 
@@ -37,9 +37,10 @@ export interface Shown {
 export function reportPage(
   report: MonthlyReport,
   hash: Uint8Array,
-  names: ReportNames,
+  given: ReportNames,
   language: Language,
 ): Page {
+  const names = safeNames(given);
   const words = wordsIn(language);
   const shown: Shown = { report, hash, names, language, words, utc: utcLabels(report) };
   const number = documentNumber(report);
