@@ -110,6 +110,7 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     const made = recoveryEntries(rest, file, self, genesis, {
       nonce: new Uint8Array(randomBytes(16)),
       now: taiFromDate(Date.now()),
+      verifier: nodeVerifier,
     });
     if (!made.ok) {
       const why = made.reason === 'RECOVERY_NOT_ALLOWED' ? made.detail : `${made.reason}: ${made.detail}`;

@@ -12,7 +12,7 @@ import { encodeCommand } from '../authority/commands.js';
 import { applicable } from '../raft/configuration.js';
 import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '../raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../raft/types.js';
-import { nodeVerifier } from '../base/crypto.js';
+import type { SignatureVerifier } from '../base/crypto.js';
 import type { TaiNs } from '../time/types.js';
 import type { Genesis } from '../verify/genesis.js';
 import { followMembership, membershipTrust } from '../verify/membership-chain.js';
@@ -29,20 +29,28 @@ export interface LogAtRest {
   readonly hardState: HardState;
 }
 
+/** What the host contributes. */
+export interface RecoveryRun {
+  /** 16 random bytes that name the command. */
+  readonly nonce: Uint8Array;
+  /** By the clock of the host. */
+  readonly now: TaiNs;
+  readonly verifier: SignatureVerifier;
+}
+
 export type RecoveryEntries =
   | { readonly ok: true; readonly hardState: HardState; readonly entries: readonly [Entry, Entry] }
   | { readonly ok: false; readonly reason: string; readonly detail: string };
 
 /**
  * Tries the recovery on the survivor's own state first: what apply refuses is never written.
- * @param run `nonce`: 16 random bytes that name the command. `now`: by the clock of this host
  */
 export function recoveryEntries(
   rest: LogAtRest,
   file: Uint8Array,
   self: { readonly node: string; readonly incarnation: Incarnation },
   genesis: Genesis,
-  { nonce, now }: { readonly nonce: Uint8Array; readonly now: TaiNs },
+  { nonce, now, verifier }: RecoveryRun,
 ): RecoveryEntries {
   const newTerm = term(Math.max(rest.hardState.term, rest.lastTerm) + 1);
   const time = rest.lastTime;
@@ -87,7 +95,7 @@ export function recoveryEntries(
     };
   }
   // A cluster that went on after a change nobody can follow would publish what nobody can verify.
-  const followed = followMembership(authority.membershipSteps(size), membershipTrust(genesis), nodeVerifier);
+  const followed = followMembership(authority.membershipSteps(size), membershipTrust(genesis), verifier);
   if (!followed.ok) return { ok: false, reason: 'RECOVERY_NOT_ALLOWED', detail: followed.detail };
   const hardState: HardState = { term: newTerm, vote: nodeId(self.node), commit: rest.hardState.commit };
   return { ok: true, hardState, entries: [record, alone] };

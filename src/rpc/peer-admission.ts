@@ -81,7 +81,8 @@ export class PeerAdmission {
 
   /** Why a new connection is refused; null if it is accepted. */
   admit(caller: PeerCaller): PeerRefusal | null {
-    if (!this.#known.has(caller.name) && !this.#former.has(caller.name))
+    // Also of a configured peer: a new node asks only members for a snapshot, and none of the genesis may be left.
+    if (!this.#members.has(caller.name) && !this.#former.has(caller.name))
       this.learn(caller.name, caller.history);
     const refusal = this.refusal(caller);
     if (refusal === null) {

@@ -229,7 +229,7 @@ test('no recovery is written that nobody could verify, at whatever version of th
       encodeRecovery({ order: fixture.sign(statement), signatures }),
       { node: 'n1', incarnation: incarnationOf(incarnation) },
       genesis,
-      { nonce: new Uint8Array(16), now: taiNs(-1n) },
+      { nonce: new Uint8Array(16), now: taiNs(0n), verifier: cluster.deps.verifier },
     );
     t.regex(made.ok ? '' : made.detail, /members of before allow it too/, `version ${version}`);
   }

@@ -83,6 +83,8 @@ export function runNodes(seed: number): Summary {
   return {
     ...emptySummary(),
     ...eventsOf(result.commits, result.leaderChanges, result.faults),
+    // A restore is event enough.
+    ...(result.description.restores === undefined ? {} : { eventful: 1 }),
     violations: violation === null ? [] : [{ seed, message: violation.message }],
     certificates: result.certificates,
     checks: result.checks,

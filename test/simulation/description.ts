@@ -170,6 +170,8 @@ export interface WorldDescription {
   readonly beyond: boolean;
   /** Somebody gives orders about subscribers, interruptions and the register. */
   readonly clerk?: true;
+  /** How often every site is lost and a backup restored. Such a world tells another story, see ./recovery/world.ts. */
+  readonly restores?: number;
 }
 
 const moreFaults: readonly FaultKind[] = [
@@ -218,7 +220,8 @@ export const clockFaults: readonly FaultKind[] = [
 const unseat: readonly FaultKind[] = ['crash', 'pause', 'isolation'];
 
 /** Most begin as clusters do today; the others are old ones, which an administrator may raise. */
-const drawBirth = (prng: Prng): number => (prng.chance(0.7) ? SUPPORTED_VERSION : OLDEST_VERSION);
+const drawBirth = (prng: Prng): number =>
+  prng.chance(0.6) ? SUPPORTED_VERSION : prng.between(OLDEST_VERSION, SUPPORTED_VERSION - 1);
 
 /** What only some worlds have is drawn from generators of its own, so that it does not shift what all worlds have. */
 export function describe(seed: number): WorldDescription {
@@ -250,6 +253,29 @@ export function describe(seed: number): WorldDescription {
     ],
   };
   return !changes && prng.chance(0.02) ? widened(world, prng) : world;
+}
+
+/** The world that a campaign runs for a seed: one in twelve restores a backup, and an old cluster may be raised up to the newest version. */
+export function describeSeed(seed: number): WorldDescription {
+  if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
+  const world = describe(seed);
+  const [first, ...later] = world.orders;
+  if (first?.kind !== 'raise' || world.born >= SUPPORTED_VERSION - 1) return world;
+  return { ...world, orders: [first, { kind: 'raise', at: first.at * 1.6 }, ...later] };
+}
+
+/** Half of them are born at a version whose apply knows no hold. */
+export function describeRecovery(seed: number): WorldDescription {
+  const prng = new Prng(seed ^ 0xbac0);
+  const born = prng.chance(0.5) ? SUPPORTED_VERSION : prng.between(OLDEST_VERSION, SUPPORTED_VERSION - 1);
+  const approvals = born > OLDEST_VERSION && prng.chance(0.5);
+  return {
+    ...describePlain(seed),
+    born,
+    approvals,
+    trims: prng.chance(0.3),
+    restores: prng.chance(0.4) ? 2 : 1,
+  };
 }
 
 /** Number of the crash that is armed from early on. Worlds that were kept from before it existed do without it. */

@@ -1,7 +1,7 @@
 /** How a simulated cluster is born, and the acts of its administrator. */
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { deviceIdOf } from '../../src/authority/orders/register-client.js';
-import { orderToBeSigned } from '../../src/verify/orders.js';
+import { orderToBeSigned, type SignedOrder } from '../../src/verify/orders.js';
 import type { ConfirmBy } from '../../src/authority/model.js';
 import type { SignedCommandSubmission } from '../../src/node/node-api.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
@@ -98,21 +98,24 @@ export function orderCommand(
     expires: taiNs(WORLD_START_TAI + 3600n * NS_PER_S),
     order: act,
   });
-  return {
-    statement,
-    signer,
-    algorithm: 'ecdsa-p256-sha256',
-    signature: simulatedSign(administrators[signer], orderToBeSigned(statement)),
-    body: new Uint8Array(0),
-    bodySalt: new Uint8Array(0),
-  };
+  return { ...signedBy(signer, statement), body: new Uint8Array(0), bodySalt: new Uint8Array(0) };
 }
 
-export function registrationOf(name: string): { command: SignedCommandSubmission; device: string } {
+export const signedBy = (signer: Administrator, statement: Uint8Array): SignedOrder => ({
+  statement,
+  signer,
+  algorithm: 'ecdsa-p256-sha256',
+  signature: simulatedSign(administrators[signer], orderToBeSigned(statement)),
+});
+
+export function registrationOf(
+  name: string,
+  subscriber = 'subscriber',
+): { command: SignedCommandSubmission; device: string } {
   const nonce = sha256(bytesOf(`registration of ${name}`)).slice(0, 16);
   const act: Order = {
     command: 'registerClient',
-    subscriber: 'subscriber',
+    subscriber,
     identity: `taa://${CLUSTER}/client/${name}`,
     spki: clientKey(name),
     policy: {},

@@ -1,10 +1,11 @@
 /**
- * `node …/hunt.js consensus|nodes BASE…`: how many seeds from each base on it takes until a world breaks an invariant.
+ * `node …/hunt.js consensus|nodes|recoveries BASE…`: how many seeds from each base on it takes until a world breaks an invariant.
  * Run in an altered build it says how soon a mutant is caught; in the true one it must find nothing. Prints one JSON
  * array, with null where none of the seeds did.
  */
 import { runScenario } from '../raft/scenario.js';
-import { runSeed } from './world.js';
+import { describeRecovery } from './description.js';
+import { runSeed, runWorld } from './world.js';
 
 export interface Found {
   readonly seeds: number;
@@ -16,6 +17,7 @@ const [kind, most, ...bases] = process.argv.slice(2);
 function violationOf(seed: number): string | null {
   try {
     if (kind === 'nodes') return runSeed(seed).violation?.message ?? null;
+    if (kind === 'recoveries') return runWorld(describeRecovery(seed)).violation?.message ?? null;
     return runScenario(seed).violations[0] ?? null;
   } catch (error) {
     // A mutant may break the world itself.

@@ -58,6 +58,8 @@ export class Invariants {
   readonly #told = new Map<string, string>();
   readonly #commits = new Map<string, number>();
   readonly #disks: Disks;
+  /** By node and device: a recovery has held it since its last audit, so that its next number may jump. */
+  readonly #mayJump = new Set<string>();
   /** Counts, so that a run can show that it checked something. */
   checks = 0;
 
@@ -80,6 +82,11 @@ export class Invariants {
 
   get highestTerm(): number {
     return Math.max(0, ...this.#leaders.keys());
+  }
+
+  /** Cluster time of the last committed entry. */
+  get lastTime(): bigint {
+    return this.#committed.at(-1)?.entry.time ?? 0n;
   }
 
   committedPayload(index: number): Uint8Array | undefined {
@@ -358,20 +365,23 @@ export class Invariants {
     );
   }
 
-  /** OnlyOrdered; SequenceWithoutGap, OneOutcome: audits of a device are 1…n, each with one outcome, on every node. */
+  /** OnlyOrdered; SequenceWithoutGap, OneOutcome: audits of a device are 1…n but for a recovery, each with one outcome, on every node. */
   event(node: string, event: AuthorityEvent): void {
     if (event.kind === 'measured') {
       const { device, sequence, outcome } = event.audit;
       const nodeKey = `${node}/${device}`;
       const last = this.#lastSequence.get(nodeKey);
+      const mayJump = this.#mayJump.delete(nodeKey);
       this.checks += 1;
       demand(
-        last === undefined || sequence <= last + 1,
+        last === undefined || sequence <= last + 1 || mayJump,
         'SequenceWithoutGap',
         () => `${device}: ${sequence} after ${String(last)} on ${node}`,
       );
       this.#lastSequence.set(nodeKey, Math.max(last ?? 0, sequence));
       if (outcome !== null) this.#decided(node, device, sequence, outcome.kind);
+    } else if ('device' in event && event.device.held === true) {
+      this.#mayJump.add(`${node}/${event.device.id}`);
     } else if (event.kind === 'membershipAnomaly') {
       demand(
         false,

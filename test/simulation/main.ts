@@ -16,7 +16,7 @@ import { CommandLine } from '../command-line.js';
 import type { Summary } from './campaign.js';
 import { emptySummary, merge, report, runConsensus, runNodes, runSeeds } from './campaign.js';
 import type { WorldDescription } from './description.js';
-import { describe } from './description.js';
+import { describe, describeSeed } from './description.js';
 import { shrink } from './shrink.js';
 import { runWorld } from './world.js';
 
@@ -89,7 +89,7 @@ function explain(seed: number, message: string): string {
     return `seed ${seed}: ${message}\n  replay: npm run simulate -- --consensus --seed ${seed}`;
   const replay = `seed ${seed}: ${message}\n  replay: npm run simulate -- --seed ${seed} --trace`;
   const judge = (world: WorldDescription): string | null => runWorld(world).violation?.invariant ?? null;
-  const shrunk = shrink(describe(seed), judge);
+  const shrunk = shrink(describeSeed(seed), judge);
   if (shrunk === null) return replay;
   const { description, runs } = shrunk;
   return `${replay}\n  smallest after ${runs} runs: npm run simulate -- --trace --world '${JSON.stringify(description)}'`;
@@ -141,7 +141,7 @@ if (values.world !== undefined) show(readDescription(values.world));
 else if (values.seed !== undefined) {
   const seed = line.wholeNumber('seed', values.seed);
   if (values.consensus) showConsensus(seed);
-  else show(describe(seed));
+  else show(describeSeed(seed));
 } else if (values.part !== undefined) {
   const part = line.wholeNumber('part', values.part);
   const share = (of: number): number => Math.ceil(Math.max(0, of - part) / jobs);

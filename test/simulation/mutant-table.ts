@@ -14,7 +14,7 @@ import { controls, mutants, simulatorParts, type Mutant } from './mutants.js';
 
 const BASES = [1, 10_001, 20_001, 30_001, 40_001];
 /** So many seeds are tried from each base. */
-const MOST = { consensus: 400, nodes: 100 };
+const MOST = { consensus: 400, nodes: 100, recoveries: 100 };
 const PAGE = join('docs', 'testing.md');
 
 function hunted(

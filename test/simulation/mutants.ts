@@ -2,7 +2,7 @@
  * Known bugs of other systems, brought back in copies of the compiled program: each replaces one expression. What ships
  * has no switch for any of them. The simulator must catch every one; docs/testing.md says how soon.
  *
- * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; T what is our own; K controls.
+ * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.
  */
 import type { Alteration } from '../cluster/altered-build.js';
 
@@ -10,8 +10,8 @@ export interface Mutant {
   readonly id: string;
   readonly bug: string;
   readonly alterations: readonly Alteration[];
-  /** Which worlds have to catch it: those of consensus alone (test/raft), or of whole nodes. */
-  readonly world: 'consensus' | 'nodes';
+  /** Which worlds have to catch it: those of consensus alone (test/raft), of whole nodes, or those that restore a backup. */
+  readonly world: 'consensus' | 'nodes' | 'recoveries';
 }
 
 const core = (file: string, find: string, replace: string): Alteration => ({

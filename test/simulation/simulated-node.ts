@@ -140,7 +140,12 @@ export class SimulatedNode {
 
   /** Of its first data directory. */
   get firstIncarnation(): Uint8Array {
-    return Uint8Array.from({ length: 16 }, (_, at) => this.id.charCodeAt(at % this.id.length));
+    return SimulatedNode.incarnationOf(this.id);
+  }
+
+  /** Of the first data directory of the node with this name. */
+  static incarnationOf(id: string): Uint8Array {
+    return Uint8Array.from({ length: 16 }, (_, at) => id.charCodeAt(at % id.length));
   }
 
   get incarnation(): Uint8Array {

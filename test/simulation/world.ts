@@ -17,7 +17,7 @@ import { equalBytes } from '../../src/base/bytes.js';
 import type { OutcomeMessage, SessionResponse } from '../../src/wire/messages.js';
 import { EXCHANGE_TIMEOUT, Host, Reference } from './clock.js';
 import type { WorldDescription } from './description.js';
-import { describe, WIDE_PACE } from './description.js';
+import { describeSeed, WIDE_PACE } from './description.js';
 import { EvidenceCheck } from './evidence.js';
 import { Faults } from './faults.js';
 import { CLUSTER, clientKey, makeGenesis, memberNamed, registrationOf } from './genesis.js';
@@ -25,6 +25,7 @@ import { Invariants, Violation } from './invariants.js';
 import { SimulatedNetwork } from './network.js';
 import { PeerDatagrams } from './peer-datagrams.js';
 import { Prng } from './prng.js';
+import { RecoveryWorld } from './recovery/world.js';
 import { Scheduler } from './scheduler.js';
 import { simulatedSign } from './signatures.js';
 import type { NodeMutation } from './simulated-node.js';
@@ -659,7 +660,10 @@ function contains(payload: Uint8Array, record: Uint8Array): boolean {
 }
 
 export function runWorld(description: WorldDescription, setup: WorldSetup = {}): WorldResult {
-  return new World(description, setup).run();
+  return (
+    description.restores === undefined ? new World(description, setup) : new RecoveryWorld(description, setup)
+  ).run();
 }
 
-export const runSeed = (seed: number, setup: WorldSetup = {}): WorldResult => runWorld(describe(seed), setup);
+export const runSeed = (seed: number, setup: WorldSetup = {}): WorldResult =>
+  runWorld(describeSeed(seed), setup);

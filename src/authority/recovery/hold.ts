@@ -29,7 +29,10 @@ export function holdAll(turn: Turn, { leaf: recovery, at }: Pick<Recovery, 'leaf
   for (const entry of entries) {
     const { device } = entry;
     entry.device = { ...device, held: true };
-    if (device.stop !== null && isOrderedStop(device.stop)) continue;
+    if (device.stop !== null && isOrderedStop(device.stop)) {
+      turn.events.push({ kind: 'deviceChanged', device: entry.device });
+      continue;
+    }
     const leaf = turn.record('stopOrder', {
       device: device.id,
       reason: HOLD_REASON,

@@ -15,7 +15,7 @@ import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';
 
 export interface GateParts {
-  readonly authority: Pick<Authority, 'device' | 'membership' | 'recoveries'>;
+  readonly authority: Pick<Authority, 'checkpointPolicy' | 'device' | 'recoveries'>;
   readonly ledger: Pick<Ledger, 'size' | 'leaf'>;
   readonly holds: Pick<Holds, 'isHeld' | 'isCurrent'>;
   readonly caughtUp: Pick<CaughtUp, 'isSo'>;

@@ -1,7 +1,7 @@
 /** The survivor of a recovery publishes checkpoints alone, but a receipt verifies only with the time-stamp of a second node. */
 
 import type { Authority } from '../../authority/api.js';
-import { votersOf } from '../../verify/membership.js';
+import { possibleMeasurers } from '../../verify/checkpoint.js';
 import type { Refusal } from '../../wire/messages.js';
 
 const ALONE: Refusal = {
@@ -10,6 +10,8 @@ const ALONE: Refusal = {
     'the cluster was recovered with a single node, which cannot issue certificates alone; the operator must add a second member (taactl node add)',
 };
 
-/** Why the cluster cannot certify yet after a recovery, or null. */
-export const aloneRefusal = (authority: Pick<Authority, 'membership' | 'recoveries'>): Refusal | null =>
-  votersOf(authority.membership().current).length === 1 && authority.recoveries().length > 0 ? ALONE : null;
+/** Why the cluster cannot certify yet after a recovery, or null. That lasts until a checkpoint attests the second member. */
+export function aloneRefusal(authority: Pick<Authority, 'checkpointPolicy' | 'recoveries'>): Refusal | null {
+  const isAlone = possibleMeasurers(authority.checkpointPolicy(Infinity)).length === 0;
+  return isAlone && authority.recoveries().length > 0 ? ALONE : null;
+}

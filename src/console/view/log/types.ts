@@ -9,7 +9,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   devicePolicy: ['機器のポリシー', '機器に固有の監査ポリシーが置き換えられました。'],
   clusterPolicy: ['クラスタのポリシー', 'クラスタのポリシーが変更されました。'],
   stopOrder: ['停止指示', '機器に発行の停止が指示されました。'],
-  holdRelease: ['保留の解除', '職員が確認され、復旧後の装置の保留が解除されました。'],
+  holdRelease: ['保留の解除', '職員が確認され、復旧後の機器の保留が解除されました。'],
   stopRelease: ['停止の解除', '停止指示が解除されました。'],
   stopAcknowledgement: ['停止の確認', '機器が、停止指示の受領を署名付きで確認しました。'],
   serviceSuspended: ['サービス停止の指示', 'サービスの一時停止が指示されました。'],

@@ -1,0 +1,112 @@
+/** Ways in which a recovery could loosen something, each with the invariant that must find it. */
+import type { Mutant } from '../mutants.js';
+
+export interface RecoveryMutant extends Mutant {
+  readonly invariant: string;
+}
+
+const mutant = (
+  id: string,
+  invariant: string,
+  bug: string,
+  file: string,
+  find: string,
+  replace: string,
+): RecoveryMutant => ({
+  id,
+  invariant,
+  bug,
+  world: 'recoveries',
+  alterations: [{ file: `src/${file}.js`, find, replace }],
+});
+
+export const recoveryMutants: readonly RecoveryMutant[] = [
+  mutant(
+    'B1',
+    'HeldUntilReleased',
+    'apply holds no device',
+    'authority/recoveries',
+    'holdAll(turn, recovery);',
+    '',
+  ),
+  mutant(
+    'B2',
+    'HeldUntilReleased',
+    'before version 7 nodes hold no device',
+    'node/recovery/holds',
+    'return scan === null ? device.held === true : this.#isUnsigned(device, scan);',
+    'return device.held === true;',
+  ),
+  mutant(
+    'B3',
+    'StopEndsByRelease',
+    'a stop whose record is lost counts as released',
+    'node/recovery/gate',
+    'return lost === null ? null : notOnRecord(lost);',
+    'return null;',
+  ),
+  mutant(
+    'B4',
+    'WaitingOrdersEnd',
+    'apply lets orders go on waiting',
+    'authority/recoveries',
+    "endAllWaiting(turn, 'RECOVERY');",
+    '',
+  ),
+  mutant(
+    'B5',
+    'WaitingOrdersEnd',
+    'before version 7 nodes pass on the approval of an old order',
+    'node/node',
+    'this.authority.approvesEndedOrder(command.statement)',
+    'false',
+  ),
+  mutant(
+    'B6',
+    'NumberNamesOneAudit',
+    'audit numbers jump by the same amount at every restore',
+    'authority/recoveries',
+    'firstAuditAt(age)',
+    'firstAuditAt(0n)',
+  ),
+  mutant(
+    'B7',
+    'TenDigits',
+    'audit numbers jump as far as those of notices',
+    'authority/recoveries',
+    'firstAuditAt(age)',
+    'firstNoticeAt(age) * 10_000',
+  ),
+  mutant(
+    'B8',
+    'NumberNamesOneNotice',
+    'notice numbers jump by the same amount at every restore',
+    'authority/recoveries',
+    'firstNoticeAt(age)',
+    '1_000_000',
+  ),
+  mutant(
+    'B9',
+    'SubscribersAreTold',
+    'nobody is told of the lost records',
+    'authority/recoveries',
+    "kind: 'recordsLost', leaf, subscribers: 'all'",
+    "kind: 'recordsLost', leaf, subscribers: []",
+  ),
+  mutant(
+    'B10',
+    'IncidentOpens',
+    'the incident of a recovery concerns nobody',
+    'authority/recoveries',
+    'subscribers: [EVERYBODY]',
+    'subscribers: []',
+  ),
+  mutant(
+    'B11',
+    'AloneIsNotReady',
+    'the lone survivor says that it is ready',
+    'node/recovery/survivor',
+    'isAlone && ',
+    'false && ',
+  ),
+];
