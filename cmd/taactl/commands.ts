@@ -14,6 +14,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   policy: async () => (await import('./policy.js')).policyCommands,
   person: async () => (await import('./person.js')).personCommands,
   key: async () => (await import('./key.js')).keyCommands,
+  doubt: async () => (await import('./doubt.js')).doubtCommands,
   approval: async () => (await import('./approval.js')).approvalCommands,
   service: async () => (await import('./service.js')).serviceCommands,
   register: async () => (await import('./register.js')).registerCommands,

@@ -3,20 +3,21 @@
 import type { RecordType } from '../../src/authority/records.js';
 import { equalBytes } from '../../src/base/bytes.js';
 import type { CborMap } from '../../src/base/cbor.js';
+import { sha256 } from '../../src/base/crypto.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { EVERYBODY } from '../../src/register/entry.js';
 import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
 import { integerOf, recordOf } from '../../src/verify/audit-records.js';
+import { concernsDevice, type Doubt } from '../../src/verify/doubts/doubt.js';
 import { foundTable, recordJson, seen, tellOfReading } from './audit.js';
-import { unitsOf } from './client-units.js';
-import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubt } from './doubtful-certificates.js';
+import { certificatesTable, doubtJson, doubtSentence, readDoubts } from './doubt-text.js';
 import { utc } from './durations.js';
 import { command } from './options.js';
 import { exitCodes, usageError } from './outcome.js';
 import { recordAt } from './proposal.js';
 import { entryNumbered, type KnownEntry } from './register-entries.js';
-import { print, withConnection, type Connected, type Session } from './settings.js';
+import { print, withConnection, type Session } from './settings.js';
 import { renderFields } from './table.js';
 
 /** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
@@ -75,52 +76,44 @@ async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<
 
 const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
-/** Devices that had the key, or a time-stamping unit with it: the report of the key took that unit from them. */
-async function usersOfKey(connected: Connected, cause: Cause): Promise<readonly string[]> {
-  const { LogReader } = await import('../../src/operator/log-reader.js');
-  const { pastRecords } = await import('../../src/auditor/past.js');
-  const { readUnitCertificate } = await import('../../src/verify/time-stamp-token.js');
-  const { connection } = connected;
-  const isIt = (spki: Uint8Array | undefined): boolean =>
-    spki !== undefined && equalBytes(spki, cause.record.get('spki') as Uint8Array);
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
-  const users = clients.filter(({ keys }) => keys.some(({ spki }) => isIt(spki))).map(({ device }) => device);
-  const question = { filter: { type: 'units' }, start: 0, end: cause.leaf, limit: cause.leaf, newest: false };
-  for (const { leaf } of await pastRecords(new LogReader(connection), question, () => undefined)) {
-    const record = recordOf(leaf);
-    const hash = record?.get('details');
-    const units = hash instanceof Uint8Array ? await unitsOf(connected, hash) : [];
-    if (units.some((der) => isIt(readUnitCertificate(der)?.spki)))
-      users.push(record?.get('device') as string);
-  }
-  return users;
+/** An entry of the register causes no doubt. These are the doubts of the record that began it, or else those that fall into its time. */
+function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
+  const spki = cause?.record.get('spki');
+  if (spki instanceof Uint8Array)
+    return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
+  if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
+  const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
+  const during = all.filter(
+    ({ since, until }) =>
+      until >= began - (cause === null ? 0n : BEFORE) &&
+      (entry.closed === null || (since ?? 0n) <= entry.closed),
+  );
+  if (cause === null) return during;
+  const node = cause.name === 'clockOutOfTolerance' ? cause.record.get('node') : null;
+  return during.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
 }
 
-/** What began an incident by itself also ended the harm: the key is refused, the clock or the device stopped. */
-async function doubtOf(connected: Connected, entry: KnownEntry, cause: Cause | null): Promise<Doubt> {
-  const { connection } = connected;
-  const since = entry.since ?? 0n;
-  if (cause?.name === 'keyCompromised') {
-    const period = { since: integerOf(cause.record.get('since')), until: cause.time };
-    return doubtOfKey(connection, await usersOfKey(connected, cause), cause.leaf, period);
-  }
-  if (cause?.name === 'clockOutOfTolerance') {
-    const measuredBy = (node: string): boolean => node === cause.record.get('node');
-    return { devices: null, measuredBy, since: earlier(since, cause.time - BEFORE), until: cause.time };
-  }
+/** The devices of the subscribers that a person named in the entry; null for all. */
+async function devicesOf(
+  connection: Connection,
+  { subscribers }: KnownEntry,
+  cause: Cause | null,
+): Promise<readonly string[] | null> {
+  if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
-  const { nodes } = (await connection.call('GetStatus', {})).value;
-  const { sites, subscribers } = entry;
-  const stopped = cause?.record.get('device');
-  const isAll = subscribers.length === 0 || subscribers.includes(EVERYBODY);
-  const theirs = clients.filter(({ subscriber }) => isAll || subscribers.includes(subscriber));
-  // A node that has left may be the very one that the incident is about.
-  const elsewhere = nodes.filter(({ site }) => sites.length > 0 && !sites.includes(site));
+  return clients.filter(({ subscriber }) => subscribers.includes(subscriber)).map(({ device }) => device);
+}
+
+/** The period that covers all these doubts, or that of the entry if there is none. */
+function periodOf(
+  doubts: readonly Doubt[],
+  entry: KnownEntry,
+): { readonly since: bigint | null; readonly until: bigint | null } {
+  if (doubts.length === 0) return { since: entry.since, until: entry.closed };
+  const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(earlier);
   return {
-    devices: typeof stopped === 'string' ? [stopped] : theirs.map(({ device }) => device),
-    measuredBy: (name) => !elsewhere.some(({ node }) => node === name),
-    since,
-    until: cause?.time ?? entry.closed,
+    since: since === 0n ? null : since,
+    until: doubts.map(({ until }) => until).reduce((a, b) => (a > b ? a : b)),
   };
 }
 
@@ -156,17 +149,23 @@ export const incidentCommand = command(
           `entry ${entry.number} is no incident; taactl register list --kind incident shows them`,
         );
       const cause = await causeOf(connection, entry);
-      const doubt = await doubtOf(connected, entry, cause);
-      const doubtful = await doubtfulCertificates(connection, doubt);
+      const { certificatesInDoubt } = await import('../../src/auditor/certificates-in-doubt.js');
+      const devices = await devicesOf(connection, entry, cause);
+      const doubts = doubtsOf((await readDoubts(connection, session)).found.doubts(), entry, cause).filter(
+        (doubt) => devices?.some((device) => concernsDevice(doubt, device)) ?? true,
+      );
+      const doubtful = await certificatesInDoubt(connection, doubts, devices);
+      const period = periodOf(doubts, entry);
       const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
       const { records, cut } = await timelineOf(connection, entry, began - BEFORE, session);
-      const [since, until] = [timeText(doubt.since), timeText(doubt.until)];
+      const [since, until] = [timeText(period.since), timeText(period.until)];
       if (doubtful === null) session.exitCode = exitCodes.notFullyChecked;
       const document = {
         incident: entry.number,
         cause: cause?.name ?? null,
         measured: { since, until },
         certificatesInDoubt: doubtful?.map((each) => ({ ...each })) ?? null,
+        doubts: doubts.map(doubtJson),
         timeline: records.map(recordJson),
         cutShort: cut,
       };
@@ -174,7 +173,9 @@ export const incidentCommand = command(
       const inDoubt =
         doubtful === null
           ? 'not known: no node has its history ready; ask again later'
-          : `${doubtful.length === 0 ? 'no certificate' : 'the certificates below,'} ${measured}`;
+          : doubtful.length === 0
+            ? 'no certificate'
+            : `the certificates below, ${measured}`;
       print(session, flags, document, () =>
         [
           renderFields([
@@ -186,6 +187,7 @@ export const incidentCommand = command(
                 : `${incidentCauses[cause.name].en}, leaf ${cause.leaf}`,
             ],
             ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
+            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt)] as const),
             ['in doubt', inDoubt],
             ...(cut.length === 0
               ? []
@@ -196,7 +198,7 @@ export const incidentCommand = command(
                   ] as const,
                 ]),
           ]),
-          ...(doubtful === null || doubtful.length === 0 ? [] : [doubtfulTable(doubtful)]),
+          ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
           foundTable(records),
         ].join('\n'),
       );

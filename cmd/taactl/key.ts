@@ -5,15 +5,25 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CertificatesOfDevice } from '../../src/auditor/certificates-in-doubt.js';
 import type { Order } from '../../src/authority/orders/index.js';
-import { equalBytes } from '../../src/base/bytes.js';
+import { equalBytes, hexOf } from '../../src/base/bytes.js';
 import type { Committed, Details } from '../../src/operator/ordering.js';
 import { taiFromDate } from '../../src/time/leap-table.js';
 import type { TaiNs } from '../../src/time/types.js';
+import { DOUBTS_VERSION, type KeyUses } from '../../src/verify/doubts/causes.js';
+import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { fingerprintOf } from './answers.js';
 import { unitsOf } from './client-units.js';
-import { doubtfulCertificates, doubtfulTable, doubtOfKey, type Doubtful } from './doubtful-certificates.js';
+import {
+  certificatesTable,
+  doubtJson,
+  doubtSentence,
+  DOUBTS_NOT_KEPT,
+  firstMembers,
+  UNKNOWN_DOUBTS,
+} from './doubt-text.js';
 import { parseInstant, utc } from './durations.js';
 import { lateNodes } from './late-nodes.js';
 import { command, group, needed, optional, reason, withDryRun } from './options.js';
@@ -67,33 +77,36 @@ const compromise = command(
       const since = flags.since === undefined ? null : parseInstant('--since', flags.since);
       if (since !== null && since > taiFromDate(Date.now())) throw usageError('--since is in the future');
       await connected.connection.askNewest();
-      await requireKnown(connected);
+      const version = await requireKnown(connected);
       const key = await keyGiven(connected, flags.lostKey);
       const holders = await holdersOf(connected, key.spki);
-      const steps = await stepsAgainst(connected, key.spki, holders, since, flags.reason);
+      const uses = version < DOUBTS_VERSION ? undefined : await usesOf(connected, key.spki, holders);
+      const steps = await stepsAgainst(connected, holders, {
+        spki: key.spki,
+        since,
+        uses,
+        reason: flags.reason,
+      });
       if (flags.dryRun === true) return rehearse(flags, session, connected, steps);
       const request = await requestFor(connected, key, flags, since);
       const done = await carryOut(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const late = await lateNodes(connected.connection, last);
-      const refusal = done.find((each) => each.command === 'compromiseKey')?.committed?.leaf ?? null;
-      const devices = holders.devices.concat(holders.units);
-      const doubt = await doubtOfKey(connected.connection, devices, refusal, { since, until: null });
-      const doubtful = await doubtfulCertificates(connected.connection, doubt);
-      tell(session, flags, { key, since, done, late, doubtful, files: request?.files ?? [] });
+      const found = await findingsOf(connected, key.spki);
+      tell(session, flags, { key, since, done, late, found, files: request?.files ?? [] });
     }),
 );
 
 export const keyCommands = group('key', 'keys that must not be used any more', 'compromise', [compromise]);
 
-/** Before any order is given: an older cluster knows only some of them. */
-async function requireKnown({ connection }: Connected): Promise<void> {
+/** Before any order is given: an older cluster knows only some of them. @returns the state machine version */
+async function requireKnown({ connection }: Connected): Promise<number> {
   const { versionFor } = await import('../../src/authority/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
-  if (value.stateMachineVersion >= version) return;
+  if (value.stateMachineVersion >= version) return value.stateMachineVersion;
   throw new CliError(
     exitCodes.failed,
     'STATE_MACHINE_OLDER',
@@ -159,6 +172,25 @@ async function holdersOf(connected: Connected, spki: Uint8Array): Promise<Holder
   };
 }
 
+/** The cluster cannot tell by itself which units or former issuing keys had the key. The report never waits for the whole log to be read. */
+async function usesOf({ connection }: Connected, spki: Uint8Array, holders: Holders): Promise<KeyUses> {
+  const { keyUsesFromIndex } = await import('../../src/auditor/doubts-from-log.js');
+  const { MAX_UNIT_DEVICES } = await import('../../src/authority/orders/compromise-key.js');
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  const log = new LogReader(connection);
+  const found = await keyUsesFromIndex(log, await log.size(), await firstMembers(connection), spki).catch(
+    unreadable,
+  );
+  const { units, node, retired } = found ?? { units: holders.units, node: null, retired: null };
+  const partial = found === null || units.length > MAX_UNIT_DEVICES ? true : undefined;
+  return { units: units.slice(0, MAX_UNIT_DEVICES), node, retired, partial };
+}
+
+function unreadable(error: unknown): null {
+  if (error instanceof RpcError) return null;
+  throw error;
+}
+
 // ---- orders --------------------------------------------------------------------------------------------------------
 
 interface Done {
@@ -171,18 +203,19 @@ interface Done {
 /** Each order is told apart on record, and can be given again if this command is interrupted. Whoever reports their own key is the last. */
 async function stepsAgainst(
   connected: Connected,
-  spki: Uint8Array,
   { devices, units, people }: Holders,
-  since: TaiNs | null,
-  why: string,
+  report: Omit<Order<'compromiseKey'>, 'command'>,
 ): Promise<readonly Step[]> {
+  const { spki, reason: why } = report;
+  // Like `uses`, the `since` of a device's key needs version 7.
+  const since = report.uses === undefined ? undefined : (report.since ?? undefined);
   const [device] = devices;
   const self = connected.credentials.person.name;
   const steps: Step[] = [
     ...(device === undefined
       ? []
-      : [step({ command: 'revokeCredential', device, spki, reason: why }, devices.join(', '))]),
-    step({ command: 'compromiseKey', spki, since, reason: why }, 'every role'),
+      : [step({ command: 'revokeCredential', device, spki, since, reason: why }, devices.join(', '))]),
+    step({ command: 'compromiseKey', ...report }, 'every role'),
   ];
   for (const each of units) steps.push(await withoutUnit(connected, each, spki));
   for (const name of [...people].sort((a, b) => Number(a === self) - Number(b === self)))
@@ -270,16 +303,48 @@ async function requestFor(
 
 // ---- what is told --------------------------------------------------------------------------------------------------
 
+interface Findings {
+  readonly doubts: readonly Doubt[];
+  readonly certificates: readonly CertificatesOfDevice[] | null;
+  /** What keeps verifiers from learning of these doubts, with the remedy; null if nothing does. */
+  readonly unpublished: string | null;
+}
+
+/** The doubts about the key as they now stand, also if it had been reported before. Null if the log cannot be searched. */
+async function findingsOf({ connection }: Connected, spki: Uint8Array): Promise<Findings | null> {
+  const { certificatesInDoubt } = await import('../../src/auditor/certificates-in-doubt.js');
+  const { doubtsFromIndex } = await import('../../src/auditor/doubts-from-log.js');
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const found = await (async () =>
+    doubtsFromIndex(log, await log.size(), await firstMembers(connection)))().catch(unreadable);
+  if (found === null) return null;
+  const doubts = found.doubts().filter(({ key }) => key !== null && hexOf(key) === fingerprintOf(spki));
+  const unpublished =
+    found.recorded === null
+      ? DOUBTS_NOT_KEPT
+      : found.recorded.unknownUntil !== null || found.missing().length > 0
+        ? UNKNOWN_DOUBTS
+        : null;
+  return { doubts, certificates: await certificatesInDoubt(connection, doubts), unpublished };
+}
+
 interface Told {
   readonly key: GivenKey;
   readonly since: TaiNs | null;
   readonly done: readonly Done[];
   readonly late: readonly string[];
-  readonly doubtful: readonly Doubtful[] | null;
+  readonly found: Findings | null;
   readonly files: readonly string[];
 }
 
-function tell(session: Session, flags: GlobalFlags, { key, since, done, late, doubtful, files }: Told): void {
+function tell(session: Session, flags: GlobalFlags, { key, since, done, late, found, files }: Told): void {
+  const doubtful = found?.certificates ?? null;
+  // One signature does not change the period of a doubt that exists already.
+  const other = found?.doubts.find(
+    (doubt) => doubt.since !== since && done.some(({ committed }) => committed === null),
+  );
   const document = {
     keySha256: fingerprintOf(key.spki),
     since: since === null ? null : utc(since),
@@ -291,6 +356,7 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, do
     })),
     notAppliedYet: late,
     certificatesInDoubt: doubtful === null ? null : doubtful.map((each) => ({ ...each })),
+    doubts: found?.doubts.map(doubtJson) ?? null,
     revocationRequest: files,
   };
   const stateOf = ({ committed }: Done): string =>
@@ -307,16 +373,26 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, do
         ['not applied yet', late.length === 0 ? 'none: every node refuses it' : late.join(', ')],
         ...files.map((file) => ['for the authority', file] as const),
         ['next', 'give whoever used it another key: taactl client add-key, person rotate, ca renew-issuing'],
+        ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt)] as const),
+        ...(other === undefined
+          ? []
+          : [
+              [
+                'period',
+                `The earlier report stands. To change its period, run taactl doubt correct ${other.id}.`,
+              ] as const,
+            ]),
+        ...(found?.unpublished == null ? [] : [['verifiers', found.unpublished] as const]),
         [
           'in doubt',
           doubtful === null
-            ? 'this cluster cannot list past audits yet'
+            ? 'not known, because no node has indexed its log yet; run taactl doubt list later'
             : doubtful.length === 0
               ? 'no certificate'
-              : `the certificates below, measured ${since === null ? 'at any time' : `since ${utc(since)}`}`,
+              : 'the certificates below',
         ],
       ]),
-      ...(doubtful === null || doubtful.length === 0 ? [] : [doubtfulTable(doubtful)]),
+      ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
     ].join('\n'),
   );
 }

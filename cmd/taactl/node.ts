@@ -270,6 +270,9 @@ function raiseVersion(cli: Argv<GlobalFlags>, session: Session): void {
     (flags) =>
       submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
         ['state machine', `version ${flags.next}: older programs cannot come back`],
+        ...(flags.next === 7
+          ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
+          : []),
       ]),
   );
 }

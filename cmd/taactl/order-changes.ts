@@ -46,6 +46,10 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       const { stateMachineVersion } = (await connection.call('GetStatus', {})).value;
       return [{ what: 'state machine', from: String(stateMachineVersion), to: String(order.version) }];
     }
+    case 'correctDoubt':
+    case 'withdrawDoubt':
+    case 'enterDoubts':
+      return (await import('./doubt-text.js')).doubtChanges(connection, order);
     default:
       return deviceChanges(connection, order);
   }

@@ -25,7 +25,7 @@ const lengths = [
   'suspensionNotice',
   'terminationNotice',
 ];
-const instants = ['expires', 'from', 'until', 'since', 'expected'];
+const instants = ['expires', 'from', 'until', 'since', 'expected', 'reported', 'retired'];
 /** Where they are said of an entry of the register. */
 const days = ['from', 'until', 'due'];
 const entryFields = ['entries', 'change'];

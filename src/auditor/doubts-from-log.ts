@@ -6,10 +6,10 @@ import { sha256 } from '../base/crypto.js';
 import { NOT_KEPT, type FetchedDoubts } from '../operator/doubts.js';
 import type { LogReader } from '../operator/log-reader.js';
 import { recordOf } from '../verify/audit-records.js';
-import { DOUBTS_VERSION } from '../verify/doubts/causes.js';
+import { DOUBTS_VERSION, type KeyUses } from '../verify/doubts/causes.js';
 import { doubtRecordTypes, DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
 import { doubtsFileOf } from '../verify/doubts/file.js';
-import type { Issuer } from '../verify/doubts/key-history.js';
+import { KeyHistory, keyRecordTypes, type Issuer } from '../verify/doubts/key-history.js';
 import { decodeDoubtLists, DoubtTree, readDoubtRootRecord } from '../verify/doubts/lists.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { checkpointIn, ProofError, provenLeaf } from './leaf-proof.js';
@@ -50,7 +50,7 @@ const NO_ROOT: FetchedDoubts = {
 };
 
 /**
- * Everything that the first `size` leaves show about doubts and the uses of keys.
+ * Everything that the first `size` leaves show about doubts.
  * @param first the members in the genesis
  * @param reading called if no node has an index ready, so that the whole log has to be read
  * @throws RpcError; ProofError
@@ -61,28 +61,63 @@ export async function doubtsFromLog(
   first: readonly Issuer[],
   reading: () => void,
 ): Promise<DoubtsInLog> {
+  const indexed = await doubtsFromIndex(log, size, first);
+  if (indexed !== null) return indexed;
+  reading();
+  return follow(log, log.leaves(0, size), first);
+}
+
+/** The same for a caller that cannot wait for the whole log: null if no node has an index ready. */
+export async function doubtsFromIndex(
+  log: Log,
+  size: number,
+  first: readonly Issuer[],
+): Promise<DoubtsInLog | null> {
+  const records = await indexedRecords(log, size, doubtRecordTypes);
+  return records === null ? null : follow(log, records, first);
+}
+
+/** How a key was used according to the first `size` leaves; null if no node has an index ready. @throws RpcError; ProofError */
+export async function keyUsesFromIndex(
+  log: Log,
+  size: number,
+  first: readonly Issuer[],
+  spki: Uint8Array,
+): Promise<KeyUses | null> {
+  const records = await indexedRecords(log, size, keyRecordTypes);
+  if (records === null) return null;
+  const keys = new KeyHistory(first);
+  for (const { index, leaf } of records) keys.inspect(index, recordOf(leaf) ?? new Map());
+  for (const hash of keys.unreadUnits()) keys.learnUnits(hash, await bodyOf(log, hash));
+  return keys.usesOf(spki);
+}
+
+interface Leaf {
+  readonly index: number;
+  readonly leaf: Uint8Array;
+}
+
+async function follow(
+  log: Log,
+  leaves: Iterable<Leaf> | AsyncIterable<Leaf>,
+  first: readonly Issuer[],
+): Promise<DoubtsInLog> {
   const found = new DoubtsInLog(first);
-  for await (const { index, leaf } of (await indexedRecords(log, size)) ?? (reading(), log.leaves(0, size)))
-    found.inspect(index, recordOf(leaf) ?? new Map());
-  await readUnits(log, found, found.unreadUnits());
+  for await (const { index, leaf } of leaves) found.inspect(index, recordOf(leaf) ?? new Map());
+  for (const hash of found.unreadUnits()) found.keys.learnUnits(hash, await bodyOf(log, hash));
   return found;
 }
 
-/** Reads the lists of time-stamping units with these hashes. */
-export async function readUnits(
-  log: Pick<Log, 'body'>,
-  found: DoubtsInLog,
-  hashes: readonly Uint8Array[],
-): Promise<void> {
-  for (const hash of hashes) found.keys.learnUnits(hash, await bodyOf(log, hash));
-}
-
 /** Null if there is no index. Reading the log once is then faster than searching it for each type. */
-async function indexedRecords(log: Log, end: number) {
+async function indexedRecords(
+  log: Log,
+  end: number,
+  types: readonly string[],
+): Promise<readonly Leaf[] | null> {
   if (log.find === undefined) return null;
-  const pages = [];
+  const pages: (readonly Leaf[])[] = [];
   try {
-    for (const type of doubtRecordTypes)
+    for (const type of types)
       pages.push(await log.find({ filter: { type }, start: 0, end, limit: end, newest: false }));
   } catch (error) {
     if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;

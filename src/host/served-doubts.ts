@@ -35,6 +35,13 @@ export class ServedDoubts implements DoubtSource {
     return authority.stateMachineVersion() < DOUBTS_VERSION ? null : authority.doubts();
   }
 
+  /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
+  get warnings(): readonly string[] {
+    return this.known()?.unknownUntil == null
+      ? []
+      : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.'];
+  }
+
   async file(device: string, signal: AbortSignal): Promise<Uint8Array> {
     if (this.known() === null) return new Uint8Array(0);
     // The outcome does not matter. Without a quorum the last root is served, and the file says how old it is.

@@ -61,6 +61,7 @@ export class ServedNode {
   readonly #clock: ClockService;
   readonly #options: ServedNodeOptions;
   readonly #register: ServedRegister;
+  readonly #doubts: ServedDoubts;
   readonly #refresh: NodeJS.Timeout;
   #status: ClockStatus | null = null;
 
@@ -72,6 +73,7 @@ export class ServedNode {
     this.#refresh = setInterval(() => this.#refreshSources(), SOURCES_REFRESH_MS);
     this.#refreshSources();
     const log = this.#log();
+    this.#doubts = new ServedDoubts(core, log);
     this.doors = {
       clockReading: () => clock.reading(),
       certified: () => core.canCertify() && options.serving.impairment === null,
@@ -79,7 +81,7 @@ export class ServedNode {
       log,
       history: options.history,
       holdings: new Holdings(log, options.history),
-      doubts: new ServedDoubts(core, log),
+      doubts: this.#doubts,
       admin: this.#admin(),
       register: this.#register,
       lab: core.options.genesis.lab
@@ -270,6 +272,7 @@ export class ServedNode {
           ...clocks.warnings,
           ...notices.warnings,
           ...this.#register.warnings,
+          ...this.#doubts.warnings,
         ],
       },
       this.#options.administrationOf,

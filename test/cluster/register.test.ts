@@ -177,16 +177,65 @@ test.serial('an incident has its timeline from the log, and names the certificat
     return { cause, isInDoubt, types: timeline.map(({ record }) => record.type) };
   };
   const reported = ['register', 'open', 'incident', '--title', 'Water', '--since', '2020-01-01'];
-  t.like(await incident(...reported, '--subscriber', 'S-1'), { cause: null, isInDoubt: true });
+  t.like(
+    await incident(...reported, '--subscriber', 'S-1'),
+    { cause: null, isInDoubt: false },
+    'an entry causes no doubt',
+  );
   t.regex((await admin(...reported, '--subscriber', 's-2')).err, /"s-2" has neither device nor contact/);
   const other = cluster.files.enrol('client', 'other').files.certificate;
   t.is((await admin('client', 'register', '--client-cert', other, '--subscriber', 's-2')).code, 0);
-  t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
   const ofUnit = ['key', 'compromise', file('unit.pem'), '--reason', 'stolen', '--out', file('requests')];
   t.like(await incident(...ofUnit), { cause: 'keyCompromised', isInDoubt: true });
-  const stolen = await incident('key', 'compromise', certificate, '--reason', 'stolen');
+  t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, isInDoubt: true });
+  t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
+  const stolen = await incident(
+    'key',
+    'compromise',
+    certificate,
+    '--since',
+    '2020-01-01T09:23:30Z',
+    '--reason',
+    'stolen',
+  );
   t.like(stolen, { cause: 'keyCompromised', isInDoubt: true });
   t.regex(stolen.types.join(), /nodeStarted,.*credential,notice,.*keyCompromised,incident/);
   t.false(stolen.types.includes('measurement'));
   t.is((await admin('register', 'incident', '1')).code, 2);
 });
+
+test.serial(
+  'the doubts of those keys are listed, corrected and withdrawn, and the log verifies',
+  async (t) => {
+    const admin = commandLine(cluster);
+    const listed = async () => {
+      const { complete, doubts } = (await admin('doubt', 'list', '-o', 'json')).json();
+      t.true(complete);
+      type Listed = Readonly<Record<'doubt' | 'cause' | 'since' | 'reported' | 'state', string>>;
+      return (doubts as readonly Listed[]).filter(({ cause }) => cause.endsWith('Key'));
+    };
+    const inDoubt = async (number: string) =>
+      ((await admin('doubt', 'show', number, '-o', 'json')).json()['certificatesInDoubt'] as unknown[])
+        .length;
+    const [unit, device] = await listed();
+    if (unit === undefined || device === undefined) return t.fail('two keys were reported');
+    t.like(unit, { cause: 'unitKey', since: null, state: 'in force' });
+    t.like(device, { cause: 'deviceKey', since: '2020-01-01T09:23:30.000000000Z' });
+    t.true(device.reported > device.since);
+    t.deepEqual([await inDoubt(unit.doubt), await inDoubt(device.doubt)], [1, 1]);
+    const correct = ['doubt', 'correct', device.doubt, '--reason', 'it was returned'];
+    t.regex((await admin(...correct, '--until', '2019-01-01')).err, /would end before it begins/);
+    t.is((await admin(...correct, '--until', '2020-02-01')).code, 0);
+    t.is((await admin('doubt', 'withdraw', unit.doubt, '--reason', 'a false alarm')).code, 0);
+    t.deepEqual(
+      (await listed()).map(({ state }) => state),
+      ['withdrawn', 'corrected'],
+    );
+    t.deepEqual([await inDoubt(unit.doubt), await inDoubt(device.doubt)], [0, 0]);
+    t.regex((await admin('client', 'add-unit', 'tsa-1', file('unit.pem'))).err, /KEY_COMPROMISED/);
+    t.regex((await admin('doubt', 'withdraw', '3', '--reason', 'a typing error')).err, /there is no doubt 3/);
+    t.regex((await admin('doubt', 'enter')).out, /lists all doubts already/);
+    const verified = await admin('audit', 'verify');
+    t.is(verified.code, 0, verified.out + verified.err);
+  },
+);

@@ -18,13 +18,14 @@ import type { State } from '../state.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** So many ids fit into a statement. The doubt about a unit of more devices is entered by `enterDoubts`. */
+/** So many ids fit into a statement. Further devices are added by `enterDoubts`. */
 export const MAX_UNIT_DEVICES = 256;
 
-const usesBody = ({ units, node, retired }: KeyUses): CborObject => ({
+const usesBody = ({ units, node, retired, partial }: KeyUses): CborObject => ({
   units,
   node: node ?? undefined,
   retired: retired ?? undefined,
+  partial,
 });
 
 const keyUses: Field<KeyUses> = {
@@ -33,6 +34,7 @@ const keyUses: Field<KeyUses> = {
       units: uses.array('units', (value, path) => asText(value, { min: 1, max: 64 }, path), MAX_UNIT_DEVICES),
       node: uses.optionalText('node', { min: 1, max: 64 }) ?? null,
       retired: uses.has('retired') ? taiNs(uses.int64('retired')) : null,
+      partial: uses.optionalBool('partial') === true ? true : undefined,
     })),
   write: usesBody,
 };
@@ -107,7 +109,8 @@ export const compromiseKey = orderKind(
       const signs = holder !== undefined && equalBytes(holder.issuingKey, spki);
       const keepsDoubts = state.version >= DOUBTS_VERSION;
       // It may be the key of a unit or a former issuing key. Which doubts follow is then unknown until somebody enters them.
-      const unattributed = keepsDoubts && uses === undefined && !isInUse ? true : undefined;
+      const unattributed =
+        keepsDoubts && (uses === undefined ? !isInUse : uses.partial === true) ? true : undefined;
       const leaf = record({ holder: holder?.id, issuing: signs ? true : undefined, unattributed });
       spendKey(state, digest, {
         why: 'compromised',

@@ -36,6 +36,8 @@ export interface KeyUses {
   readonly node: string | null;
   /** When the last of these uses ended; null if one lasts. */
   readonly retired: TaiNs | null;
+  /** The signer of the report could not read all of the log, so there may be further uses. */
+  readonly partial?: true | undefined;
 }
 
 /** The doubts after one more record. Returns `known` itself if the record changes nothing. Never throws. */
@@ -45,9 +47,10 @@ export function doubtsAfter(known: KnownDoubts, leaf: number, record: CborMap): 
   switch (record.get('type')) {
     case 'credential':
       return afterCredential(known, leaf, record, head);
-    case 'keyCompromised':
-      if (record.get('unattributed') === true) return { ...known, unknownUntil: leaf };
-      return withDoubts(known, leaf, doubtsOfKey(leaf, record, usesIn(record)));
+    case 'keyCompromised': {
+      const next = withDoubts(known, leaf, doubtsOfKey(leaf, record, usesIn(record)));
+      return record.get('unattributed') === true ? { ...next, unknownUntil: leaf } : next;
+    }
     case 'clockTransition':
       return isClockFault(record) ? afterClockFault(known, leaf, record, head) : known;
     case 'recovery': {

@@ -20,7 +20,7 @@ import {
   type KnownDoubts,
 } from './causes.js';
 import type { Doubt } from './doubt.js';
-import { KeyHistory, type Issuer } from './key-history.js';
+import { KeyHistory, keyRecordTypes, type Issuer } from './key-history.js';
 
 /** `DoubtsInLog` ignores all other types, so a reader with an index need fetch only these. */
 export const doubtRecordTypes = [
@@ -28,9 +28,7 @@ export const doubtRecordTypes = [
   'versionRaised',
   'credential',
   'keyCompromised',
-  'units',
-  'issuerRenewed',
-  'membershipOrder',
+  ...keyRecordTypes,
   'clockTransition',
   'recovery',
   'doubtCorrected',

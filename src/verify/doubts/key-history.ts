@@ -24,6 +24,9 @@ interface Use<T> {
   ended: { readonly leaf: number; readonly time: TaiNs } | null;
 }
 
+/** `KeyHistory` ignores records of all other types. */
+export const keyRecordTypes = ['units', 'issuerRenewed', 'membershipOrder'] as const;
+
 export class KeyHistory {
   readonly #issuers: Use<Uint8Array>[];
   /** With the hash by which the record names the list of units. */
@@ -42,7 +45,7 @@ export class KeyHistory {
     }));
   }
 
-  /** Records of other types than `units`, `issuerRenewed` and `membershipOrder` are ignored. */
+  /** Takes the records in the order of the log. */
   inspect(leaf: number, record: CborMap): void {
     const type = record.get('type');
     const ended = { leaf, time: instantIn(record, 'time') ?? taiNs(0n) };

@@ -1,0 +1,33 @@
+/** Makes the order that brings the doubts of the log into the state. */
+
+import { MAX_ENTERED } from '../authority/orders/enter-doubts.js';
+import type { Order } from '../authority/orders/index.js';
+import { encode } from '../base/cbor.js';
+import { doubtBody, type Doubt } from '../verify/doubts/doubt.js';
+import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
+import { MAX_STATEMENT } from '../verify/orders.js';
+
+/** The rest of the statement is its envelope. */
+const ROOM = MAX_STATEMENT - 1_024;
+/** The other devices of such a doubt are still missing afterwards, so the next order brings them. */
+const MAX_DEVICES_EACH = 256;
+
+/**
+ * The next order, or null if none is needed. Only an order that holds all missing doubts states that the list is complete, so orders that
+ * wait for approval can take effect in any sequence.
+ * @param found from the first `size` leaves of a log at version 7
+ */
+export function orderToEnter(found: DoubtsInLog, size: number): Order<'enterDoubts'> | null {
+  const missing = found.missing();
+  if (missing.length === 0 && found.recorded?.unknownUntil === null) return null;
+  const doubts: Doubt[] = [];
+  let [bytes, isAll] = [0, true];
+  for (const whole of missing) {
+    const doubt = { ...whole, devices: whole.devices.slice(0, MAX_DEVICES_EACH) };
+    bytes += encode(doubtBody(doubt)).length;
+    const fits = bytes <= ROOM && doubts.length < MAX_ENTERED;
+    if (fits) doubts.push(doubt);
+    isAll &&= fits && doubt.devices.length === whole.devices.length;
+  }
+  return { command: 'enterDoubts', doubts, logSize: isAll ? size : null };
+}

@@ -1,0 +1,98 @@
+/** The calls about doubts, served from a real state machine: what each caller gets, and how recent it is. */
+
+import test, { type ExecutionContext } from 'ava';
+import { nodeVerifier } from '../../src/base/crypto.js';
+import { ServedDoubts } from '../../src/host/served-doubts.js';
+import { fetchDoubtsFile, listDoubts } from '../../src/operator/doubts.js';
+import { verifyDoubts } from '../../src/verify/doubts/file.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
+import { runOf, S, START } from '../authority/cluster.js';
+import { clockChange } from '../authority/doubt-stories.js';
+import { text } from '../verify/random.js';
+import { answerOf, cluster as pki } from './fake-node.js';
+import { TwoSubscribers } from './two-subscribers.js';
+
+async function served(t: ExecutionContext, version = 7) {
+  const world = new TwoSubscribers();
+  const { cluster } = world;
+  if (version === 7) {
+    for (const { id } of world.genesis.members)
+      cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 7 });
+    world.order({ command: 'raiseVersion', version: 7 });
+  }
+  const servers = await world.serve(t);
+  const network = { hasQuorum: true };
+  const doubtRoot = (done: () => void): void => {
+    if (network.hasQuorum) cluster.propose('n1', { kind: 'doubtRoot' });
+    done();
+  };
+  const doubts = new ServedDoubts(
+    { authority: cluster.authority, testimony: { doubtRoot } },
+    {
+      checkpoint: (size) => world.log().checkpoint(size),
+      inclusionProof: async (leaf, size) => ({ ...(await world.log().inclusionProof(leaf, size)), size }),
+      body: (hash) =>
+        world
+          .log()
+          .body(hash)
+          .then(({ salt, body }) => ({ salt, bytes: body })),
+    },
+  );
+  servers.node.doors.doubts.known = () => doubts.known();
+  servers.node.doors.doubts.file = (device, signal) => doubts.file(device, signal);
+  const fetch = async () => {
+    const fetched = await fetchDoubtsFile(servers.connection, world.device);
+    return fetched.ok ? verifyDoubts(fetched.file, world.trust, nodeVerifier) : fetched;
+  };
+  return { world, servers, network, doubts, fetch };
+}
+
+test.serial('a fetched doubts file is dated now, and without a quorum as of the last root', async (t) => {
+  const { world, network, doubts, fetch } = await served(t);
+  network.hasQuorum = false;
+  await t.throwsAsync(fetch, { message: /no list of doubts is on record/ });
+  network.hasQuorum = true;
+  world.wait(30n * S);
+  t.like(await fetch(), { ok: true, device: world.device, asOf: START + 30n * S, complete: false });
+  t.regex(doubts.warnings.join(), /taactl doubt enter/);
+  world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });
+  t.deepEqual(doubts.warnings, []);
+  world.wait(30n * S);
+  network.hasQuorum = false;
+  t.like(await fetch(), { ok: true, asOf: START + 30n * S, complete: true });
+});
+
+test.serial(
+  'a subscriber is listed its own doubts and those of everybody, without other devices',
+  async (t) => {
+    const { world, servers } = await served(t);
+    const { device, rivalDevice } = world;
+    for (const units of [[device, rivalDevice].sort(), [rivalDevice]]) {
+      const uses = { units, node: null, retired: null };
+      world.order({ command: 'compromiseKey', spki: text(units.join()), since: null, uses, reason: '' });
+    }
+    world.cluster.propose('n1', clockChange(START, 'synchronised', 'disrupted', 'outvoted'));
+    const shared = world.cluster.authority.doubts().doubts[0]?.id ?? 0;
+    world.order({ command: 'withdrawDoubt', doubt: shared, reason: '' });
+    const [first, , common] = world.cluster.authority.doubts().doubts;
+    t.deepEqual(await listDoubts(servers.connection), {
+      doubts: [{ ...first, devices: [device] }, common],
+      complete: false,
+    });
+  },
+);
+
+test.serial('a TSA gets the doubts file of its own device only', async (t) => {
+  const { world, servers } = await served(t);
+  servers.node.refuse = () => null;
+  const log = servers.client('taa.v1.LogService', 'clients', pki.material('client', world.name));
+  const ask = (device: string) => answerOf((done) => log.GetDoubts({ device }, done));
+  t.false((await ask(world.device)) instanceof RpcError);
+  for (const device of [world.rivalDevice, 'd-0']) t.like(await ask(device), { reason: 'NOT_YOUR_RECORD' });
+});
+
+test.serial('a cluster at version 6 says that it keeps no doubts', async (t) => {
+  const { servers, fetch } = await served(t, 6);
+  t.like(await fetch(), { ok: false, reason: 'NOT_KEPT' });
+  t.is(await listDoubts(servers.connection), null);
+});
