@@ -8,13 +8,15 @@ import type { Authority } from '../authority/api.js';
 import type { ExaminedPractice } from '../authority/node-report.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../authority/policy.js';
 import { practiceEntry } from '../authority/register.js';
-import { concat, equalBytes, hexOf } from '../base/bytes.js';
+import { equalBytes, hexOf } from '../base/bytes.js';
 import type { Document, DocumentStore, Notifier } from '../node/environment.js';
 import { knownMembers } from '../node/ordered-members.js';
 import { outdatedIn, type Terms } from '../practice/terms.js';
 import { decodeVersion, isComplete, type RegisteredVersion } from '../practice/version.js';
 import type { Entry } from '../register/entry.js';
 import { asked } from '../store/index.js';
+import { httpExchange } from './delivery/http-client.js';
+import { errorText } from './delivery/network-errors.js';
 
 /** Unit: ms. */
 export interface PracticeTiming {
@@ -173,21 +175,19 @@ export class PracticeWatch {
 async function servedAt(url: string, page: Uint8Array, closed: AbortSignal): Promise<Served> {
   try {
     const signal = AbortSignal.any([closed, AbortSignal.timeout(ANSWER_MS)]);
-    const answer = await fetch(url, { redirect: 'manual', signal });
-    const parts: Uint8Array[] = [];
-    let length = 0;
-    for await (const part of (answer.body ?? []) as AsyncIterable<Uint8Array>) {
-      parts.push(part);
-      length += part.length;
-      if (length > page.length) break;
-    }
+    const request = {
+      method: 'GET',
+      maxResponseBytes: page.length + 1,
+      signal,
+      variables: process.env,
+    } as const;
+    const answer = await httpExchange(new URL(url), request);
     if (answer.status !== 200) return { page: 'unreachable', why: `${url} answers HTTP ${answer.status}` };
-    return equalBytes(concat(parts), page)
+    return equalBytes(answer.body, page)
       ? { page: 'registered', why: '' }
       : { page: 'other', why: `the page at ${url} is not the TAA policy of the register` };
   } catch (error) {
-    const { message } = ((error as Error).cause ?? error) as Error;
-    return { page: 'unreachable', why: `the TAA policy cannot be read at ${url} (${message})` };
+    return { page: 'unreachable', why: `the TAA policy cannot be read at ${url} (${errorText(error)})` };
   }
 }
 

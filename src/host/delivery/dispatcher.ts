@@ -49,9 +49,9 @@ const MAX_OUTAGE_BACKOFF_MS = 300_000;
 const OUTAGE_ALARM_FAILURES = 3;
 /** A failure that could pass by itself raises the alarm when it has lasted this long. */
 const OVERDUE_MS = HOUR_MS;
-/** Nodes fetch a report from each other within seconds. */
-const FILES_RETRY_MS = 2_000;
-/** Then the e-mail goes without its attachments: the notice of a stop or a stolen key may wait behind it. */
+/** A record, a subscriber's details or a report that this node lacks is written or fetched within seconds. */
+const DATA_RETRY_MS = 2_000;
+/** After this long an e-mail goes without its attachments: the notice of a stop or a stolen key may wait behind it. */
 const FILES_TIMEOUT_MS = 300_000;
 /** A deferral is recorded when its cause changes, but a server that answers differently each time must not fill the log. */
 const MAX_DEFERRALS_A_DAY = 8;
@@ -215,7 +215,7 @@ export class Dispatcher {
     const details = await this.#host.details(target.details);
     const contact = details?.contacts[target.contact];
     // Erased, or not on this node yet.
-    if (details === null || contact === undefined) return this.#backOff(lane);
+    if (details === null || contact === undefined) return this.#awaitData(lane);
     const { way, address } = contact;
     lane.way = way;
     if (this.#countInFlight(way) > MAX_IN_FLIGHT) return;
@@ -225,12 +225,10 @@ export class Dispatcher {
     if (outage !== undefined && outage.notBefore > this.#now())
       return this.#waitOut(target, way, lane, outage);
     const letter = await this.#host.write(target.notice, details);
-    if (letter === null) return this.#backOff(lane);
+    if (letter === null) return this.#awaitData(lane);
     const files = way === 'email' ? await this.#host.files(letter, details) : [];
-    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS) {
-      lane.notBefore = this.#now() + FILES_RETRY_MS;
-      return;
-    }
+    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS)
+      return this.#awaitData(lane);
     const numbered = { ...letter, notice: this.#host.numberOf(target.notice) };
     const to = { subscriber: target.subscriber, details: hexOf(target.details), language: details.language };
     this.#settle(
@@ -289,6 +287,10 @@ export class Dispatcher {
     if (today !== null && (today.reply === reply || today.count >= MAX_DEFERRALS_A_DAY)) return;
     lane.recorded = { since: today?.since ?? now, count: (today?.count ?? 0) + 1, reply };
     this.#enqueueResult(target, 'deferred', reply);
+  }
+
+  #awaitData(lane: Lane): void {
+    lane.notBefore = this.#now() + DATA_RETRY_MS;
   }
 
   #backOff(lane: Lane, retryAfterMs = 0): void {

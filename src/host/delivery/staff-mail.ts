@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { safeLines } from '../../base/safe-text.js';
+import { safeText } from '../../base/safe-text.js';
 import { DAY } from '../../compliance/core/finding.js';
 import type { Notifier } from '../../node/environment.js';
 import type { Compliance, DueEntry } from '../compliance-watch.js';
@@ -60,9 +60,9 @@ async function send(
   { cluster, time }: Compliance['table'],
 ): Promise<void> {
   const paragraphs = due.map(({ entry, finding: { says, remedy } }) =>
-    [`台帳 ${entry}  ${says.ja}`, `Entry ${entry}  ${says.en}`, ...remedy.map((line) => `    ${line}`)].join(
-      '\n',
-    ),
+    [`台帳 ${entry}  ${says.ja}`, `Entry ${entry}  ${says.en}`, ...remedy.map((line) => `    ${line}`)]
+      .map(safeText)
+      .join('\n'),
   );
   const id = createHash('sha256').update(JSON.stringify([address, Math.floor(time / WEEK), due.map(keyOf)]));
   const client = new SmtpClient(smtp);
@@ -70,7 +70,7 @@ async function send(
     await client.send({
       to: address,
       subject: `[${cluster}] 台帳に対応が必要な項目があります / Entries of the register are due`,
-      text: safeLines(`${paragraphs.join('\n\n')}\n`),
+      text: `${paragraphs.join('\n\n')}\n`,
       messageId: `<due-${id.digest('hex').slice(0, 32)}@${cluster}>`,
     });
   } finally {
