@@ -10,6 +10,7 @@ import { upTo } from '../../src/host/backup.js';
 import { provenBackup, restoreInto } from '../../src/host/restore.js';
 import { LogReader } from '../../src/operator/log-reader.js';
 import { logKeyIn } from '../../src/operator/recovering.js';
+import { keyDamageText, verifyKeyFiles } from '../../src/store/backup-key-files.js';
 import { chooseEngine, isBackup, type Backup } from '../../src/store/index.js';
 import { ed25519Spki } from '../../src/verify/checkpoint-policy.js';
 import { readCheckpoint } from '../../src/verify/checkpoint.js';
@@ -44,6 +45,7 @@ export async function restoreDrill({ connection }: Connected, given: RestoreDril
       `the backup of ${backup.head.node} holds ${size} records ${upTo(state)}, root ${hexOf(root)}`,
     );
     await requireContinued(holding, state);
+    await requireSoundKeyFiles(holding, backup);
     tryKeys(holding, state.authority.membership().current, given);
     await restoreAndVerify(holding, backup, state, genesis);
   };
@@ -61,6 +63,14 @@ async function requireContinued({ connection, note }: Holding, { ledger }: State
     verifyConsistency(size, newest.size, await reader.consistencyProof(size, newest.size), root, newest.root);
   if (!isPrefix) throw drillFailed('the log of the cluster does not continue this backup; make a new one');
   note(`the cluster continues it; the loss of every site would now cost ${newest.size - size} records`);
+}
+
+async function requireSoundKeyFiles({ note }: Holding, { path }: Backup): Promise<void> {
+  const keyFiles = await verifyKeyFiles(path);
+  const damage = keyDamageText(path, keyFiles);
+  if (damage !== null) throw drillFailed(`the backup is damaged: ${damage}`);
+  for (const directory of keyFiles.unverified)
+    note(`${directory} has no checksums: a damaged key there cannot be told from a wrong passphrase`);
 }
 
 /** What they sign is no recovery, and allows nothing. */

@@ -1,10 +1,11 @@
-/** The documents of a backup, which has to hold every one: no other node stands behind it. */
+/** The documents and copies of keys in a backup. It has to hold every document: no other node stands behind it. */
 
 import { AuthorityError } from '../authority/errors.js';
 import { restoreAuthority } from '../authority/authority.js';
 import { statementCodec } from '../authority/statements.js';
 import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
+import { verifyKeyFiles } from '../store/backup-key-files.js';
 import { StoreError, type Backup } from '../store/index.js';
 import type { Genesis } from '../verify/genesis.js';
 import { damage, gap, type AuditFinding } from './audit-report.js';
@@ -13,7 +14,8 @@ import { damage, gap, type AuditFinding } from './audit-report.js';
 export async function documentFindings(backup: Backup, genesis: Genesis): Promise<readonly AuditFinding[]> {
   const deps = { verifier: nodeVerifier, statements: statementCodec };
   const held = new Map(backup.head.documents.map((name) => [hexOf(name.hash), name]));
-  const findings: AuditFinding[] = [];
+  const { damaged } = await verifyKeyFiles(backup.path);
+  const findings = damaged.map(({ name, problem }) => damage('BACKUP_DAMAGED', name, `${name} ${problem}`));
   try {
     for (const [hash, { leaf }] of restoreAuthority(backup.head.image.state, genesis, deps).register()
       .documents) {

@@ -15,6 +15,7 @@ import { nodeVerifier, sha256 } from '../base/crypto.js';
 import type { PublishedState } from '../node/published-state.js';
 import { readPassphrase } from '../pki/key-store.js';
 import { weaknessOf } from '../pki/passphrase.js';
+import { COPY_KEYS_AGAIN, keyDamageText, verifyKeyFiles } from '../store/backup-key-files.js';
 import { LedgerDamagedError } from '../store/errors.js';
 import { asked, BackupWriter, RunningNode } from '../store/index.js';
 import { builtinLeapTable, taiFromDate } from '../time/leap-table.js';
@@ -110,11 +111,18 @@ async function run(parts: Run): Promise<string | null> {
   const withKeys = await nodesWithKeys(writer.path);
   for (const warning of warnings(parts, spent, withKeys)) tell.warn(warning);
   if (lacking.length > 0) throw incomplete(writer.path, nodeId, lacking);
+  const keyFiles = await verifyKeyFiles(writer.path);
+  const keyDamage = keyDamageText(writer.path, keyFiles);
+  if (keyDamage !== null)
+    throw new BackupError('BACKUP_KEYS_DAMAGED', `${writer.path} has all records, but ${keyDamage}`);
+  const unverified = keyFiles.unverified.join(', ');
+  if (unverified !== '')
+    tell.warn(`${unverified} has no checksums, and was NOT verified; ${COPY_KEYS_AGAIN}`);
   const { files, bytes: written } = writer.written;
   tell.say(`${writer.path} holds ${image.size} records ${upTo(state)} and ${documents.length} documents`);
   tell.say(
     `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
-      `all of it was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
+      `all of it${unverified === '' ? '' : ` except ${unverified}`} was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
   );
   if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);

@@ -13,7 +13,7 @@ import { beginMemory } from '../clock/memory-file.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import type { PublishedState } from '../node/published-state.js';
 import type { LogBatch } from '../raft/storage.js';
-import { backupDamaged, packOf } from '../store/backup-files.js';
+import { backupDamaged, packOf, requireSoundGenesis } from '../store/backup-files.js';
 import { fileNameOf } from '../store/backup-head.js';
 import { layoutOf } from '../store/directory-files.js';
 import {
@@ -69,6 +69,7 @@ export async function provenBackup(
 ): Promise<{ readonly backup: Backup; readonly state: PublishedState }> {
   const backup = await Backup.open(path);
   if (!equalBytes(backup.genesis, genesisBytes)) {
+    requireSoundGenesis(path, backup.genesis);
     throw new BackupError(
       'RESTORE_OTHER_CLUSTER',
       `${path} holds another genesis than that of ${genesis.clusterId}; name a backup of this cluster`,

@@ -6,7 +6,9 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { verifyChecksums } from '../files/checksums.js';
 import { readYaml, YamlError } from '../files/yaml-text.js';
+import { KeyProtectionError } from '../pki/key-protection.js';
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
 import { softwareSigner, type Signer, type SynchronousSigner } from '../pki/signer.js';
 import { taiFromDate } from '../time/leap-table.js';
@@ -26,10 +28,22 @@ import {
 import type { Person } from './ordering.js';
 
 /** The log key in a copy of a member's directory of keys. @throws KeyFileError, KeyProtectionError */
-export const logKeyIn = (directory: string, passphraseFile: string | null): SynchronousSigner =>
-  softwareSigner(
-    readKeyFile(join(directory, 'log.key'), passphraseFile === null ? null : readPassphrase(passphraseFile)),
-  );
+export function logKeyIn(directory: string, passphraseFile: string | null): SynchronousSigner {
+  const file = join(directory, 'log.key');
+  try {
+    return softwareSigner(readKeyFile(file, passphraseFile === null ? null : readPassphrase(passphraseFile)));
+  } catch (cause) {
+    if (!(cause instanceof KeyProtectionError)) throw cause;
+    // A damaged key fails as a wrong passphrase does. Checksums only explain a failure: a damaged list must not prevent a recovery.
+    const damage = verifyChecksums(directory).damaged.find(({ name }) => name === 'log.key');
+    if (damage === undefined) throw cause;
+    throw new KeyProtectionError(
+      'KEY_UNREADABLE',
+      `${file} is damaged: it ${damage.problem}; take another copy`,
+      { cause },
+    );
+  }
+}
 
 export class RecoveryInputError extends Error {
   override readonly name = 'RecoveryInputError';

@@ -7,7 +7,7 @@
  *   tile/entries/N, tile/L/N          full bundles and tiles, with the paths and bytes of C2SP tlog-tiles
  *   checkpoints/N                     the published checkpoints of 4,096 sizes: a list of signed notes in CBOR, then its SHA-256
  *   bodies/, documents/<hash>.<salt>  as they were sent
- *   keys/NODE/                        only if asked for (src/host/backup-keys.ts)
+ *   keys/NODE/                        only if asked for (src/host/backup-keys.ts), with their checksums in SHA256SUMS
  *   lock/                             an empty database, which keeps a second writer out
  *
  * Nothing that a head speaks of changes, but for the last file of checkpoints, which grows. What lies beyond the head, because a run was
@@ -20,8 +20,9 @@ import { checkBody } from '../audit/fill.js';
 import { concat, equalBytes } from '../base/bytes.js';
 import { asBytes, decodeMap, orNull } from '../base/cbor-reader.js';
 import { encode } from '../base/cbor.js';
-import { sha256 } from '../base/crypto.js';
+import { nodeVerifier, sha256 } from '../base/crypto.js';
 import { readCheckpoint } from '../verify/checkpoint.js';
+import { verifyGenesis } from '../verify/genesis.js';
 import { fileNameOf, type SaltedName } from './backup-head.js';
 import { codeOf, messageOf, StoreError } from './errors.js';
 
@@ -115,6 +116,15 @@ export async function hasFormat(path: string): Promise<boolean> {
     `${path} has the format ${text.trim()}, this program knows ${FORMAT.trim()}`,
     'Install the newer release that wrote it',
   );
+}
+
+/** A genesis that does not verify is damage, and not that of another cluster. @throws StoreError BACKUP_DAMAGED */
+export function requireSoundGenesis(path: string, genesis: Uint8Array): void {
+  try {
+    verifyGenesis(genesis, nodeVerifier);
+  } catch {
+    throw backupDamaged(path, 'genesis', 'is no signed genesis');
+  }
 }
 
 export const backupDamaged = (path: string, file: string, what: string): StoreError =>

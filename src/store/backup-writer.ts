@@ -9,7 +9,15 @@ import { rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { bytesOf, equalBytes } from '../base/bytes.js';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../files/atomic-file.js';
-import { backupDamaged, contentsOf, FORMAT, hasFormat, namesIn, type SaltedKind } from './backup-files.js';
+import {
+  backupDamaged,
+  contentsOf,
+  FORMAT,
+  hasFormat,
+  namesIn,
+  requireSoundGenesis,
+  type SaltedKind,
+} from './backup-files.js';
 import { decodeHead, encodeHead, fileNameOf, type BackupHead } from './backup-head.js';
 import { Backup } from './backup-reader.js';
 import { whileLocked } from './directory-lock.js';
@@ -162,8 +170,10 @@ async function requirePlace({ path, dataDirectory }: BackupPlace): Promise<void>
 
 async function headIn({ path, genesis }: BackupPlace): Promise<BackupHead | null> {
   const own = await contentsOf(join(path, 'genesis'));
-  if (own !== null && !equalBytes(own, genesis))
+  if (own !== null && !equalBytes(own, genesis)) {
+    requireSoundGenesis(path, own);
     throw unfit(`${path} holds another genesis than this node`, 'Name another directory');
+  }
   const bytes = await contentsOf(join(path, 'head'));
   const head = bytes === null ? null : decodeHead(bytes);
   if (bytes !== null && head === null) throw backupDamaged(path, 'head', 'is not what was written');

@@ -64,6 +64,23 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     documents: [{ name: 'protocol-1.txt' }, { name: 'protocol-2.txt' }],
   });
 
+  cpSync(at('backup-osaka'), at('damaged'), { recursive: true });
+  const key = at('damaged/keys/osaka/log.key');
+  writeFileSync(
+    key,
+    readFileSync(key).map((byte, i) => (i === 200 ? byte ^ 1 : byte)),
+  );
+  const damaged = await run(
+    'drill',
+    'restore',
+    '--from',
+    at('damaged'),
+    ...withKeys,
+    '--keys',
+    at('damaged/keys/osaka'),
+  );
+  t.regex(damaged.err, /FAILED: the backup is damaged: \S+keys\/osaka\/log\.key does not match its checksum/);
+
   await backUp('tokyo');
   const before = certificates.length;
   await until('certificates that no backup has', () => certificates.length > before + 1);

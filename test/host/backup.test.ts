@@ -27,6 +27,7 @@ import { findPackageRoot } from '../../src/files/package-root.js';
 import { BackupRecords } from '../../src/host/backup-records.js';
 import { recoveryOutline } from '../../src/host/recover.js';
 import type { CommandResult } from '../../src/node/proposals.js';
+import { logKeyIn } from '../../src/operator/recovering.js';
 import { openKeyDirectory, readPassphrase } from '../../src/pki/key-store.js';
 import { decodeHead, encodeHead, type BackupHead } from '../../src/store/backup-head.js';
 import { asked, requireRecovered } from '../../src/store/index.js';
@@ -363,7 +364,90 @@ test.serial(
     const { warned } = await stage.backUp();
     t.notRegex(warned, /log keys/);
     t.regex(warned, /removed, .*keys\/tokyo\/issuing\.key;/);
-    t.deepEqual(readdirSync(copies).sort(), ['log.key', 'log.pub', 'tls.crt', 'tls.key', 'tls.pub']);
+    t.deepEqual(readdirSync(copies).sort(), [
+      'SHA256SUMS',
+      'log.key',
+      'log.pub',
+      'tls.crt',
+      'tls.key',
+      'tls.pub',
+    ]);
+  },
+);
+
+async function backedUpWithKeys(t: ExecutionContext) {
+  const stage = await backedUp(t);
+  const keysPassphraseFile = stage.at('safe.pass');
+  writeFileSync(keysPassphraseFile, 'a long sentence\n', { mode: 0o600 });
+  await stage.backUp({ keysPassphraseFile });
+  return { ...stage, keysPassphraseFile, copies: join(stage.to, 'keys/tokyo') };
+}
+
+test.serial(
+  'one flipped byte in any file of a backup, keys included, is named by the next run',
+  async (t) => {
+    const stage = await backedUpWithKeys(t);
+    cpSync(stage.copies, join(stage.to, 'keys/osaka'), { recursive: true });
+    const files = filesIn(stage.to).filter((name) => !/^keys\/osaka\/(?!log\.key)/.test(name));
+    t.true(files.includes('keys/tokyo/log.key') && files.includes('genesis'));
+    for (const name of files) {
+      const sound = readFileSync(join(stage.to, name));
+      spoil(join(stage.to, name));
+      const told = await stage.backUp().then(({ warned }) => warned, String);
+      t.true(told.includes(name.replace(/.*(?=SHA256SUMS)/, '')), `${name}: ${told}`);
+      t.notRegex(told, /another genesis/);
+      writeFileSync(join(stage.to, name), sound);
+    }
+    t.regex((await stage.backUp()).said, /all of it was read back, and verified/);
+  },
+);
+
+test.serial(
+  'a damaged copy of a key fails the run and the audit, is no wrong passphrase, and can be written again',
+  async (t) => {
+    const { keysPassphraseFile, copies, ...stage } = await backedUpWithKeys(t);
+    writeFileSync(stage.at('wrong.pass'), 'another sentence\n', { mode: 0o600 });
+    t.throws(() => logKeyIn(copies, stage.at('wrong.pass')), { code: 'PASSPHRASE_WRONG' });
+    rmSync(join(stage.data, 'backup'), { recursive: true });
+    // A byte of the ciphertext, so that the file is still a well-formed key.
+    const lines = readFileSync(join(copies, 'log.key'), 'latin1').split('\n');
+    const flipped = lines.with(
+      3,
+      (lines[3] ?? '').replace(/^./, (first) => (first === 'A' ? 'B' : 'A')),
+    );
+    writeFileSync(join(copies, 'log.key'), flipped.join('\n'));
+    rmSync(join(copies, 'tls.key'));
+    await t.throwsAsync(stage.backUp(), {
+      code: 'BACKUP_KEYS_DAMAGED',
+      message:
+        /keys\/tokyo\/tls\.key is missing.*keys\/tokyo\/log\.key does not match.*--keys-passphrase-file/,
+    });
+    t.deepEqual(
+      filesIn(stage.data).filter((name) => /^backup\/.*made/.test(name)),
+      [],
+      'it does not go on record',
+    );
+    t.like(await stage.audit(), { verdict: 'damaged' });
+    t.throws(() => logKeyIn(copies, keysPassphraseFile), { message: /tokyo\/log\.key is damaged/ });
+    t.regex(
+      (await stage.backUp({ keysPassphraseFile })).warned,
+      /2 files were damaged, and were written again/,
+    );
+    t.notThrows(() => logKeyIn(copies, keysPassphraseFile));
+    t.like(await stage.audit(), { verdict: 'intact' });
+  },
+);
+
+test.serial(
+  'copies of keys from an earlier release have no checksums, and no run calls them verified',
+  async (t) => {
+    const stage = await backedUpWithKeys(t);
+    rmSync(join(stage.copies, 'SHA256SUMS'));
+    for (let run = 0; run < 2; run++) {
+      const { said, warned } = await stage.backUp();
+      t.regex(warned, /keys\/tokyo has no checksums, and was NOT verified; .*--keys-passphrase-file/);
+      t.regex(said, /all of it except keys\/tokyo was read back/);
+    }
   },
 );
 
