@@ -21,6 +21,7 @@ process.stdout.on('error', () => undefined);
 
 const USAGE = `taad --config FILE                            run a node with this configuration file
 taad --check-config FILE                      check a configuration file and what the cluster survives
+taad ready --config FILE                      ask the running node whether it is ready; exit code 0 if it is
 taad backup --config FILE --to DIR            bring the backup in DIR up to date, while the node runs
   [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
 taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup
@@ -40,6 +41,7 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
     const { laboratory } = await import('./taad/lab.js');
     return laboratory({ arguments: args, name: 'taad lab' });
   },
+  ready: async (args) => (await import('./taad/ready.js')).readyCommand(args),
   backup: async (args) => (await import('./taad/backup.js')).backupCommand(args),
   restore: async (args) => (await import('./taad/backup.js')).restoreCommand(args),
   completion: async (args) => (await import('./taad/completion.js')).printCompletion(args, USAGE),
@@ -68,7 +70,7 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  const isHelp = ['backup', 'restore', 'completion'].includes(first) && rest.includes('--help');
+  const isHelp = ['ready', 'backup', 'restore', 'completion'].includes(first) && rest.includes('--help');
   const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
   // Connections and timers of a laboratory may be left over.
   if (tool !== undefined) process.exit(await tool(rest));

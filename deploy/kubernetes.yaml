@@ -90,8 +90,10 @@ spec:
           # No probe that restarts: a node that is not ready mostly waits for others, or for time, and each start uses up questions
           # that a public time server allows. One that cannot go on ends by itself.
           readinessProbe:
-            httpGet: { host: 127.0.0.1, port: 7404, path: /readyz }
-            timeoutSeconds: 5
+            # Asks /readyz wherever "listen.metrics" is: on loopback at first, and on an address that Prometheus reaches once you use that.
+            exec: { command: [taad, ready, --config, /etc/taad/taad.yaml] }
+            periodSeconds: 30
+            timeoutSeconds: 10
           volumeMounts:
             - { name: data, mountPath: /var/lib/taad }
             - { name: site, mountPath: /etc/taad, readOnly: true }

@@ -86,8 +86,9 @@ export async function packDeb(program, destination) {
     Maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,
     Depends: dependencies(program).join(', '),
   };
+  // Debian Policy 10.1: /lib is a link into /usr, and no package may install files through it.
   for (const unit of ['taad.service', 'taad-backup.service', 'taad-backup.timer'])
-    write(join(program.root, 'lib/systemd/system', unit), deployed(program, unit));
+    write(join(program.root, 'usr/lib/systemd/system', unit), deployed(program, unit));
   write(join(program.root, NEEDRESTART), deployed(program, 'debian/needrestart.conf'));
   await addHelp(program);
   addDocuments(program, fields);

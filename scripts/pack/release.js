@@ -1,6 +1,7 @@
 // What a release consists of, however it is packed.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { addMissingLicences } from './licences.js';
 
 export const checkout = join(import.meta.dirname, '..', '..');
 const readJson = (...path) => JSON.parse(readFileSync(join(checkout, ...path), 'utf8'));
@@ -10,11 +11,11 @@ export function copyRelease(folder) {
   const { scripts, ...manifest } = readJson('package.json');
   delete manifest.devDependencies;
   const { packages } = readJson('node_modules', '.package-lock.json');
-  const needed = Object.keys(packages).filter(
-    (path) => !packages[path].dev && /^node_modules\/(@[^/]+\/)?[^/]+$/.test(path),
-  );
+  const shipped = Object.keys(packages).filter((path) => !packages[path].dev);
+  const needed = shipped.filter((path) => /^node_modules\/(@[^/]+\/)?[^/]+$/.test(path));
   for (const path of [...manifest.files, 'README.md', 'LICENSE', ...needed])
     cpSync(join(checkout, path), join(folder, path), { recursive: true, verbatimSymlinks: true });
+  addMissingLicences(folder, shipped);
   const released = { ...manifest, scripts: { 'build-rocksdb': scripts['build-rocksdb'] } };
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(released, null, 2)}\n`);
   return released;

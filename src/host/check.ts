@@ -3,10 +3,13 @@
  * service. Members change after the birth: they are those of the data directory where there is one.
  */
 
+import { isIPv6, SocketAddress } from 'node:net';
 import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../store/index.js';
 import type { Genesis } from '../verify/genesis.js';
 import { membershipOfGenesis, survival, votersOf, type Membership } from '../verify/membership.js';
+import { addressText, type HostPort } from '../wire/host-port.js';
 import { certificateEnds, endWarnings } from './certificate-ends.js';
+import { ConfigError } from './config-section.js';
 import { readConfig, type NodeConfig } from './config.js';
 import { openCredentials } from './credentials.js';
 import { unusableFiles } from './delivery/secrets.js';
@@ -21,6 +24,7 @@ export async function checkConfiguration(file: string): Promise<string> {
   const config = readConfig(file);
   const { genesis } = readGenesis(config);
   requireFits(config, genesis);
+  requireDistinctPeers(file, config);
   const { tls } = openCredentials(config, genesis.genesis);
   const ends = certificateEnds(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
   const notice = await engineNotice(config);
@@ -40,6 +44,37 @@ export async function checkConfiguration(file: string): Promise<string> {
     `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/**
+ * A node starts with such a list, as it always has, and warns of each peer that it does not reach: one wrong line must not keep a member
+ * down after an upgrade. @throws ConfigError
+ */
+function requireDistinctPeers(file: string, { node, listen, peers }: NodeConfig): void {
+  const members = [{ node, address: listen.peers, clock: listen.peerClock }, ...peers];
+  const twice = peers.find((peer, i) => peers.findIndex((other) => other.node === peer.node) !== i);
+  if (twice !== undefined)
+    throw new ConfigError(`${file}: peers: ${twice.node} is named twice; remove one entry`);
+  for (const key of ['address', 'clock'] as const) {
+    const owners = new Map<string, string>();
+    for (const member of members) {
+      const address = canonicalAddress(member[key]);
+      const other = owners.get(address);
+      if (other !== undefined)
+        throw new ConfigError(
+          `${file}: peers: ${other} and ${member.node} have the same ${key === 'clock' ? 'clock address' : key} ${address}; give each member its own host or port`,
+        );
+      owners.set(address, member.node);
+    }
+  }
+}
+
+/** One spelling for each address: names are not case-sensitive, and IPv6 addresses can be abbreviated. */
+function canonicalAddress({ host, port }: HostPort): string {
+  const canonical = isIPv6(host)
+    ? new SocketAddress({ address: host, family: 'ipv6' }).address
+    : host.toLowerCase();
+  return addressText({ host: canonical, port });
 }
 
 /**

@@ -135,7 +135,8 @@ test('the package refuses to mix with an installation by hand, and else starts n
   t.notRegex(tokyo.run('grep usr/share /var/lib/dpkg/info/taad.md5sums'), /docs\//, 'files behind a link');
   t.is(tokyo.run('stat -c "%U:%G %a" /etc/taad /var/lib/taad'), 'taad:taad 700\n'.repeat(2));
   t.regex(tokyo.run('getent passwd taad'), /:\/var\/lib\/taad:\/usr\/sbin\/nologin$/m);
-  t.is(tokyo.run('systemd-analyze verify --man=no --recursive-errors=no /lib/systemd/system/taad*'), '');
+  t.is(tokyo.run('systemd-analyze verify --man=no --recursive-errors=no /usr/lib/systemd/system/taad*'), '');
+  t.notRegex(tokyo.run('dpkg --listfiles taad'), /^\/(s?bin|lib\w*)(\/|$)/m, 'Debian Policy 10.1');
 });
 
 test('the manual pages are well formed and have every command with its options; the shell completes', async (t) => {
@@ -183,10 +184,9 @@ function newPod(site: string): Pod {
 }
 
 async function allReady(): Promise<void> {
-  const { port, path } = container.readinessProbe.httpGet;
   const served = until('three sites that are ready', async () => {
     const answers = await Promise.all(
-      sites.map((_site, i) => fetch(`http://${network}.${i + 1}:${port}${path}`)),
+      sites.map((_site, i) => fetch(`http://${network}.${i + 1}:7404/readyz`)),
     );
     return answers.every(({ ok }) => ok);
   });
@@ -247,6 +247,10 @@ test('in a pod the node has a number for an account, a read-only root, no core f
     readFileSync(join(osaka.volume('data'), 'clock/memory'), 'utf8'),
     new RegExp(`"host":"${MACHINE_ID}"`),
   );
+});
+
+test('the probe of the manifest finds a node whose metrics are not on 127.0.0.1', (t) => {
+  t.notThrows(() => osaka.exec(container.readinessProbe.exec.command));
 });
 
 test('the command in the manifest makes a backup of a pod', (t) => {

@@ -26,7 +26,7 @@ interface Container {
     readonly readOnlyRootFilesystem: boolean;
     readonly allowPrivilegeEscalation: boolean;
   };
-  readonly readinessProbe: { readonly httpGet: { readonly port: number; readonly path: string } };
+  readonly readinessProbe: { readonly exec: { readonly command: readonly string[] } };
   readonly volumeMounts: readonly {
     readonly name: string;
     readonly mountPath: string;

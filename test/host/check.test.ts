@@ -1,9 +1,18 @@
 /** `taad --check-config` names each site whose loss stops the service: of the members that there are now, not of the first ones. */
 
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
+import { parse, stringify } from 'yaml';
 import { clusterFiles } from '../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import { checkConfiguration } from '../../src/host/check.js';
@@ -25,11 +34,11 @@ const clusterId = 'taa.check.test';
 /** @param sites of the first members, who are called n1, n2, … */
 function stage(sites: readonly string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'taa-check-'));
-  const ports = { peers: 1, clients: 2, administration: 3, metrics: 4 };
+  const ports = { clients: 2, administration: 3, metrics: 4 };
   const files = clusterFiles({
     directory,
     clusterId,
-    nodes: sites.map((site, i) => ({ name: `n${i + 1}`, site, ports })),
+    nodes: sites.map((site, i) => ({ name: `n${i + 1}`, site, ports: { ...ports, peers: 11 + i } })),
     referencePort: () => 5,
     policy: LAB_POLICY,
   });
@@ -53,6 +62,65 @@ test('two sites do not survive the loss of either; three survive any', async (t)
     t.regex(said, says);
     rmSync(directory, { recursive: true, force: true });
   }
+});
+
+test('peers that share address and port are refused by the check, however the address is spelt', async (t) => {
+  const { directory, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }));
+  const model = parse(readFileSync(configuration, 'utf8')) as object;
+  const check = (...peers: readonly (readonly [node: string, address: string, clock?: string])[]) => {
+    const entries = peers.map(([node, address, clock]) => ({ node, address, clock }));
+    writeFileSync(configuration, stringify({ ...model, peers: entries }));
+    return checkConfiguration(configuration);
+  };
+  for (const [peers, message] of [
+    [
+      [
+        ['n1', '192.0.2.1:1'],
+        ['n2', '192.0.2.1:1'],
+        ['n3', '192.0.2.1:1'],
+      ],
+      /n2 and n3 have the same address 192\.0\.2\.1:1; give/,
+    ],
+    [
+      [
+        ['n2', 'Taa.example:1'],
+        ['n3', 'taa.example:1'],
+      ],
+      /n2 and n3 have the same address/,
+    ],
+    [
+      [
+        ['n2', '[2001:db8::1]:1'],
+        ['n3', '[2001:DB8:0::1]:1'],
+      ],
+      /n2 and n3 have the same address/,
+    ],
+    [
+      [
+        ['n2', '127.0.0.1:11'],
+        ['n3', '192.0.2.1:1'],
+      ],
+      /n1 and n2 have the same address/,
+    ],
+    [
+      [
+        ['n2', '192.0.2.1:1'],
+        ['n3', '192.0.2.1:2', '192.0.2.1:1'],
+      ],
+      /n2 and n3 have the same clock address/,
+    ],
+    [
+      [
+        ['n2', '192.0.2.1:1'],
+        ['n3', '192.0.2.2:1'],
+        ['n3', '192.0.2.3:1'],
+      ],
+      /n3 is named twice/,
+    ],
+  ] as const)
+    await t.throwsAsync(check(...peers), { code: 'CONFIG_INVALID', message });
+  await t.notThrowsAsync(check(['n1', '127.0.0.1:11'], ['n2', '192.0.2.1:1'], ['n3', '192.0.2.1:2']));
 });
 
 test('where every site had lost its data, the cluster would have begun a second log under its name', (t) => {

@@ -1,0 +1,19 @@
+// Every package in a release comes with its licence, as deploy/debian/copyright promises. For the few that are published without a licence
+// file, ./licences has one.
+import { copyFileSync, existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { CannotPack } from './tools.js';
+
+/** @param packages folders such as node_modules/NAME, relative to `release` */
+export function addMissingLicences(release, packages) {
+  for (const path of packages) {
+    const folder = join(release, path);
+    if (readdirSync(folder).some((name) => /^(licen[cs]e|copying)/i.test(name))) continue;
+    const supplied = `licences/${path.split('node_modules/').at(-1)}.txt`;
+    if (!existsSync(join(import.meta.dirname, supplied)))
+      throw new CannotPack(
+        `${path} has no licence file; find its licence, and put it in scripts/pack/${supplied}`,
+      );
+    copyFileSync(join(import.meta.dirname, supplied), join(folder, 'LICENSE'));
+  }
+}

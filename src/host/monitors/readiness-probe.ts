@@ -1,0 +1,34 @@
+/** Asks a running node for `/readyz` at the address in its configuration, so that a probe need not repeat `listen.metrics`. */
+
+import { addressText } from '../../wire/host-port.js';
+import { ConfigError } from '../config-section.js';
+import { readConfig } from '../config.js';
+import { httpExchange } from '../delivery/http-client.js';
+import { errorText } from '../delivery/network-errors.js';
+
+const TIMEOUT_MS = 5_000;
+const MAX_RESPONSE_BYTES = 65_536;
+
+/** A listener on all addresses is reached on loopback. */
+const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
+
+/** `text` is `ok`, or why the node is not ready. @throws ConfigError */
+export async function askReadiness(
+  configFile: string,
+): Promise<{ readonly isReady: boolean; readonly text: string }> {
+  const { metrics } = readConfig(configFile).listen;
+  if (metrics === null)
+    throw new ConfigError(`${configFile}: listen.metrics serves /readyz, and is missing; add it`);
+  const address = addressText({ ...metrics, host: loopbackOf[metrics.host] ?? metrics.host });
+  try {
+    const { status, body } = await httpExchange(new URL(`http://${address}/readyz`), {
+      method: 'GET',
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+      variables: {},
+    });
+    return { isReady: status === 200, text: body.toString().trim() };
+  } catch (error) {
+    return { isReady: false, text: `the node does not answer at ${address} (${errorText(error)})` };
+  }
+}
