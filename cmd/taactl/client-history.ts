@@ -1,5 +1,7 @@
 /** `taactl client history`: the past audits of one device, for people who have to answer for them. */
 
+import { concernTitle } from '../../src/authority/concerns/titles.js';
+import { doubtsOfAudit } from '../../src/history/audit-doubts.js';
 import { instantOf, reasonOf, resultOf, results, type AuditRow } from '../../src/history/audit-row.js';
 import { csvOf } from '../../src/base/csv.js';
 import { taiFromDate } from '../../src/time/leap-table.js';
@@ -7,17 +9,28 @@ import { taiNs, type TaiNs } from '../../src/time/types.js';
 import { formatJstOf, formatUtcOf } from '../../src/time/utc-label.js';
 import { isErrorReason, reasonInfo } from '../../src/wire/reasons.js';
 import type { PastAuditQuestion } from '../../src/auditor/past.js';
-import { dataDir, tellOfReading, withLog, type LogFlags } from './audit.js';
+import type { Connection } from '../../src/operator/connection.js';
+import type { ListedDoubts } from '../../src/operator/doubts.js';
+import type { Doubt } from '../../src/verify/doubts/doubt.js';
+import { dataDir, tellOfReading, type LogFlags } from './audit.js';
 import { warnOfOtherLabels } from './clock-answers.js';
-import { deviceNamed } from './devices.js';
+import { deviceNamed, theDevice } from './devices.js';
 import { utc } from './durations.js';
 import { periodOf, periodOptions } from './period.js';
 import type { Json } from './output.js';
-import { asksAsSubscriber, deviceId, print, withConnection, type Session } from './settings.js';
+import { deviceId, print, withConnection, type Session } from './settings.js';
 import { renderTable, type Column } from './table.js';
 import { command, flag } from './options.js';
 
 const DAY = 86_400_000_000_000n;
+
+const DOUBTS_UNKNOWN =
+  'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter).';
+
+interface Audit extends AuditRow {
+  /** Those in force about its certificate. */
+  readonly doubts: readonly Doubt[];
+}
 
 export const historyCommand = command(
   'history <device>',
@@ -34,45 +47,78 @@ export const historyCommand = command(
     const to = given.to ?? now;
     const from = given.from ?? taiNs(to - DAY);
     const question = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
-    const ask = (await asksAsSubscriber(flags, session)) ? ownAudits : anyAudits;
-    const { device, audits } = await ask(flags, session, question);
+    const { device, rows, known } = await (flags.dataDir === undefined
+      ? fromCluster(flags, session, question)
+      : fromDirectory(flags.dataDir, session, question));
+    const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
+    const areDoubtsKnown = known?.complete === true;
     if (flags.csv) {
+      if (!areDoubtsKnown) session.stderr.write(`taactl: ${DOUBTS_UNKNOWN}\n`);
       session.stdout.write(csvOfAudits(device, audits));
       return;
     }
     const output = flags.json ? 'json' : flags.output;
-    print(session, { ...flags, output }, documentOf(device, { from, to }, audits), () =>
-      [`${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`, auditTable(audits)].join('\n'),
+    print(session, { ...flags, output }, documentOf(device, { from, to }, audits, areDoubtsKnown), () =>
+      [
+        `${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`,
+        auditTable(audits),
+        ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
+      ].join('\n'),
     );
   },
 );
 
-/** @param question names the device as the person typed it; the answer has its id */
-type AskAudits = (
-  flags: LogFlags,
+interface Found {
+  /** Its id. The question names the device as the person typed it. */
+  readonly device: string;
+  readonly rows: readonly AuditRow[];
+  readonly known: ListedDoubts | null;
+}
+
+const fromCluster = (flags: LogFlags, session: Session, question: PastAuditQuestion): Promise<Found> =>
+  withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    const { listDoubts } = await import('../../src/operator/doubts.js');
+    await connection.askNewest();
+    await warnOfOtherLabels(connected, session);
+    const { device } = await deviceNamed(connected, question.device);
+    const rows = await auditsAt(connection, session, { ...question, device });
+    return { device, rows, known: await listDoubts(connection) };
+  });
+
+async function auditsAt(
+  connection: Connection,
   session: Session,
   question: PastAuditQuestion,
-) => Promise<{ readonly device: string; readonly audits: readonly AuditRow[] }>;
-
-const anyAudits: AskAudits = (flags, session, question) =>
-  withLog(flags, session, async (log, deviceIn) => {
-    const { pastAudits } = await import('../../src/auditor/past.js');
-    const device = await deviceIn(question.device);
-    return { device, audits: await pastAudits(log, { ...question, device }, () => tellOfReading(session)) };
-  });
-
-/** Only from the history of a node: a subscriber cannot read the log instead. */
-const ownAudits: AskAudits = (flags, session, question) =>
-  withConnection(flags, session, async (connected) => {
+): Promise<readonly AuditRow[]> {
+  // A subscriber depends on the history of a node: it cannot read the log instead.
+  if (connection.isOfSubscriber) {
     const { OwnLog } = await import('../../src/operator/own-log.js');
-    const { device } = await deviceNamed(connected, question.device);
-    await warnOfOtherLabels(connected, session);
-    return { device, audits: await new OwnLog(connected.connection, device).audits({ ...question, device }) };
-  });
+    return new OwnLog(connection, question.device).audits(question);
+  }
+  const { LogReader } = await import('../../src/operator/log-reader.js');
+  const { pastAudits } = await import('../../src/auditor/past.js');
+  return pastAudits(new LogReader(connection), question, () => tellOfReading(session));
+}
 
-const summaryOf = (audits: readonly AuditRow[]): string => {
-  const counts = results.map((result) => {
-    const count = audits.filter((audit) => resultOf(audit) === result).length;
+async function fromDirectory(path: string, session: Session, question: PastAuditQuestion): Promise<Found> {
+  const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
+  const { pastAudits } = await import('../../src/auditor/past.js');
+  const { DOUBTS_VERSION } = await import('../../src/verify/doubts/causes.js');
+  return withDirectoryLog(path, async (log) => {
+    const { device } = theDevice(log.devices, question.device);
+    const rows = await pastAudits(log, { ...question, device }, () => tellOfReading(session));
+    const { doubts, unknownUntil } = log.authority.doubts();
+    const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
+    return { device, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
+  });
+}
+
+const shownResult = (audit: Audit): string => (audit.doubts.length > 0 ? 'in doubt' : resultOf(audit));
+
+const summaryOf = (audits: readonly Audit[]): string => {
+  const counts = [...results, 'in doubt'].map((result) => {
+    const count = audits.filter((audit) => shownResult(audit) === result).length;
     return count === 0 ? '' : `, ${count} ${result}`;
   });
   return `${audits.length} ${audits.length === 1 ? 'audit' : 'audits'}${counts.join('')}`;
@@ -92,10 +138,10 @@ const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.ta
 /** `2026-12-31T23:59:60.123456789Z` as people write it, to the second. */
 const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
 
-const columns: readonly Column<AuditRow>[] = [
+const columns: readonly Column<Audit>[] = [
   { title: 'time (UTC)', detail: true, value: (row) => readableLabel(formatUtcOf(labelled(row))) },
   { title: 'time (JST)', value: (row) => readableLabel(formatJstOf(labelled(row))) },
-  { title: 'result', value: resultOf },
+  { title: 'result', value: shownResult },
   {
     title: 'TSA - UTC (ms)',
     value: (row) => signedOrNone(offsetOf(row)?.offset),
@@ -109,21 +155,27 @@ const columns: readonly Column<AuditRow>[] = [
   { title: 'limit (ms)', detail: true, value: ({ limit }) => String(msOf(limit)), right: true },
   { title: 'audit', detail: true, value: ({ sequence }) => String(sequence), right: true },
   { title: 'node', detail: true, value: ({ node }) => node },
-  { title: 'reason', value: reasonOf },
+  { title: 'reason', value: (row) => row.doubts.map(({ id }) => `doubt ${id}`).join(', ') || reasonOf(row) },
 ];
 
 const signedOrNone = (ns: bigint | undefined): string => (ns === undefined ? '-' : signedMs(ns));
 const msText = (ns: bigint | undefined): string => (ns === undefined ? '-' : msOf(ns).toFixed(3));
 
-/** With the meaning of every reason that occurs. */
-function auditTable(audits: readonly AuditRow[]): string {
+const doubtText = ({ id, cause, since, until, reported }: Doubt): string =>
+  `doubt ${id}: ${concernTitle({ kind: 'doubt', cause }, 'en')}; from ${since === null ? 'an unknown time' : utc(since)} to ${utc(until)}, reported at ${utc(reported)}\n`;
+
+/** With the meaning of every reason and doubt that occurs. */
+function auditTable(audits: readonly Audit[]): string {
   if (audits.length === 0) return '';
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
-  const meanings = reasons.map((reason) => `${reason}: ${reasonInfo(reason).meaning}\n`);
+  const meanings = [
+    ...reasons.map((reason) => `${reason}: ${reasonInfo(reason).meaning}\n`),
+    ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
+  ];
   return [renderTable(columns, audits), ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
 }
 
-const csvOfAudits = (device: string, audits: readonly AuditRow[]): string =>
+const csvOfAudits = (device: string, audits: readonly Audit[]): string =>
   csvOf([
     ['device', ...columns.map(({ title }) => title), 'certificate (leaf)'],
     ...audits.map((row) => [
@@ -137,10 +189,11 @@ const csvOfAudits = (device: string, audits: readonly AuditRow[]): string =>
 const documentOf = (
   device: string,
   { from, to }: { readonly from: TaiNs; readonly to: TaiNs },
-  audits: readonly AuditRow[],
-): Json => ({ device, from: utc(from), to: utc(to), audits: audits.map(auditJson) });
+  audits: readonly Audit[],
+  doubtsKnown: boolean,
+): Json => ({ device, from: utc(from), to: utc(to), doubtsKnown, audits: audits.map(auditJson) });
 
-function auditJson(row: AuditRow): Json {
+function auditJson(row: Audit): Json {
   const { found, end } = row;
   const difference = offsetOf(row);
   return {
@@ -148,6 +201,8 @@ function auditJson(row: AuditRow): Json {
     utc: formatUtcOf(labelled(row)),
     jst: formatJstOf(labelled(row)),
     result: resultOf(row),
+    inDoubt: row.doubts.length > 0,
+    doubts: row.doubts.map(({ id }) => String(id)),
     verdict: row.verdict,
     reason: reasonOf(row),
     offsetMs: difference && msOf(difference.offset),

@@ -5,6 +5,17 @@ import type { Client__Output } from '../../src/wire/gen/taa/v1/Client.js';
 import { posixLabel } from '../../src/base/calendar.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
+import { deviceOf } from '../../src/console/routes/devices.js';
+import { survey } from '../../src/console/routes/survey.js';
+import {
+  deviceAdvice,
+  deviceWords,
+  isTroubled,
+  troubledStates,
+  type Device,
+} from '../../src/console/view/devices.js';
+import { span } from '../../src/console/view/format.js';
+import { textOf } from '../../src/console/view/html.js';
 import { readUnitCertificate } from '../../src/verify/time-stamp-token.js';
 import { fingerprintOf, jsonOf, word } from './answers.js';
 import { unitsOf } from './client-units.js';
@@ -45,34 +56,54 @@ export async function listedClients(connected: Connected, typed: string): Promis
   }));
 }
 
+/** With what its last audits, keys and restrictions mean now, judged as on the console. */
+interface JudgedClient extends ListedClient {
+  readonly judged: Device;
+}
+
+async function judgedClients(connected: Connected, typed: string): Promise<readonly JudgedClient[]> {
+  const [present, clients] = await Promise.all([
+    survey(connected.connection),
+    listedClients(connected, typed),
+  ]);
+  return clients.map((client) => ({ ...client, judged: deviceOf(client, present) }));
+}
+
 export const listCommand = command(
   'list',
   'all devices',
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const clients = await listedClients(connected, '');
-      print(session, flags, { clients: clients.map(documentOf) }, () =>
-        renderTable<ListedClient>(
-          [
-            { title: 'device', value: (row) => row.device },
-            { title: 'subscriber', detail: true, value: (row) => row.subscriber },
-            { title: 'identity', value: (row) => row.identity, short: nameOf },
-            { title: 'state', value: stateOf },
-            { title: 'connected to', detail: true, value: connectedTo },
-            { title: 'audits', detail: true, value: (row) => row.lastSequence, right: true },
-            { title: 'last verdict', value: (row) => word(row.lastVerdict) ?? '-' },
-            { title: 'TSA - UTC(NICT)', value: lastInterval },
-          ],
-          clients,
-        ),
+      const clients = await judgedClients(connected, '');
+      print(
+        session,
+        flags,
+        { clients: clients.map(documentOf) },
+        () =>
+          renderTable<JudgedClient>(
+            [
+              { title: 'device', value: (row) => row.device },
+              { title: 'subscriber', detail: true, value: (row) => row.subscriber },
+              { title: 'identity', value: (row) => row.identity, short: nameOf },
+              { title: 'state', value: stateOf },
+              { title: 'connected to', detail: true, value: connectedTo },
+              { title: 'audit no.', detail: true, value: (row) => row.lastSequence, right: true },
+              { title: 'last audit', value: auditAge, right: true },
+              { title: 'last verdict', value: (row) => word(row.lastVerdict) ?? '-' },
+              { title: 'TSA - UTC(NICT)', value: lastInterval },
+            ],
+            clients,
+          ) + adviceFor(clients, connected),
       );
     }),
 );
 
 /** Keys are shown by their hash, with which they are suspended and restored. */
-const documentOf = ({ keys, connected: _one, units: _hash, ...client }: ListedClient) => ({
+const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: JudgedClient) => ({
   ...(jsonOf(client) as Readonly<Record<string, Json>>),
+  state: judged.state,
+  lastAuditAgeSeconds: judged.auditAgeS === null ? null : Math.floor(judged.auditAgeS),
   keys: keys.map(({ spki, suspended, compromised }) => ({
     keySha256: fingerprintOf(spki),
     suspended,
@@ -94,8 +125,25 @@ export function unitOf(der: Uint8Array): {
   };
 }
 
-const stateOf = (client: Client__Output): string =>
-  !client.stopped ? 'active' : client.stopAcknowledged ? 'stopped' : 'stop ordered';
+function stateOf({ judged: { state }, stopAcknowledged }: JudgedClient): string {
+  if (!isTroubled(state)) return 'active';
+  return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceWords.en[state].toLowerCase();
+}
+
+function auditAge({ judged: { auditAgeS }, lastSequence }: JudgedClient): string {
+  if (auditAgeS === null) return lastSequence === '0' ? 'never' : '-';
+  return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
+}
+
+/** One paragraph for each state that occurs and needs somebody. */
+const adviceFor = (clients: readonly JudgedClient[], { connection }: Connected): string =>
+  troubledStates
+    .filter((state) => clients.some(({ judged }) => judged.state === state))
+    .map(
+      (state) =>
+        `\n${deviceWords.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
+    )
+    .join('');
 
 const connectedTo = (client: ListedClient): string => client.connectedTo.join(', ') || '-';
 
@@ -110,16 +158,19 @@ export const showCommand = command(
   (sub) => sub.positional('device', deviceId),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      for (const client of await listedClients(connected, flags.device)) {
+      for (const client of await judgedClients(connected, flags.device)) {
         const units = (await unitsOf(connected, client.units)).map(unitOf);
-        print(session, flags, { ...documentOf(client), timeStampingUnits: units }, () =>
-          clientFields(client, units),
+        print(
+          session,
+          flags,
+          { ...documentOf(client), timeStampingUnits: units },
+          () => clientFields(client, units) + adviceFor([client], connected),
         );
       }
     }),
 );
 
-function clientFields(client: ListedClient, units: readonly ReturnType<typeof unitOf>[]): string {
+function clientFields(client: JudgedClient, units: readonly ReturnType<typeof unitOf>[]): string {
   const { policy, keys } = client;
   return renderFields([
     ['device', client.device],
@@ -129,6 +180,7 @@ function clientFields(client: ListedClient, units: readonly ReturnType<typeof un
     ...(client.stopped ? ([['stop order', `leaf ${client.stopOrder}: ${client.stopReason}`]] as const) : []),
     ['connected to', connectedTo(client)],
     ['last audit', client.lastSequence],
+    ['audited', auditAge(client)],
     ['last verdict', word(client.lastVerdict) ?? '-'],
     ['TSA - UTC(NICT)', lastInterval(client)],
     ...auditFields(policy),

@@ -16,6 +16,7 @@ import {
   type Reach,
 } from '../../src/console/route.js';
 import { label, posixMs } from '../../src/console/routes/instants.js';
+import { deviceNames, matterOfIncident } from '../../src/console/routes/matters.js';
 import * as api from '../../src/console/view/register/api.js';
 import { dayText } from '../../src/files/written-day.js';
 import { fetchDocument } from '../../src/operator/documents.js';
@@ -23,7 +24,7 @@ import { ELSEWHERE } from '../../src/register/entry.js';
 import { entryKinds } from '../../src/register/kinds.js';
 import { lacksOf, lastDay, standingOf } from '../../src/register/standing.js';
 import { sourceAt } from './compliance-source.js';
-import { drillDaysAt, entriesIn, today } from './register-entries.js';
+import { drillDaysAt, entriesIn, today, type KnownEntry } from './register-entries.js';
 import type { Connected, Session } from './settings.js';
 import { approvalOf, endingOf, seen, withoutExpiry } from './votes.js';
 import { missingOf } from './waiting.js';
@@ -51,7 +52,9 @@ async function waitingAt({ connection }: Reach): Promise<readonly api.Waiting[]>
   });
 }
 
-async function entriesAt(reach: Reach): Promise<readonly api.Entry[]> {
+async function entriesAt(
+  reach: Reach,
+): Promise<{ readonly entries: readonly api.Entry[]; readonly laboratory: boolean }> {
   const { connection } = reach;
   const [entries, drillDays, status] = await Promise.all([
     entriesIn(connection),
@@ -60,6 +63,7 @@ async function entriesAt(reach: Reach): Promise<readonly api.Entry[]> {
   ]);
   // The criteria on the same page go by the cluster's time, which in a laboratory may be ahead.
   const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
+  const incidents = await incidentsAmong(reach, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
     const standing = standingOf(entry, day, drillDays);
     if (standing === 'closed') return [];
@@ -69,6 +73,7 @@ async function entriesAt(reach: Reach): Promise<readonly api.Entry[]> {
     return [
       {
         ...{ number, title, changed, standing, kind: { en, ja }, lacks: lacksOf(entry) },
+        incident: incidents.get(number) ?? null,
         responsible: responsible === ELSEWHERE ? people : (responsible ?? ''),
         next: days.length === 0 ? null : dayText(Math.min(...days)),
         documents: entry.documents
@@ -78,7 +83,26 @@ async function entriesAt(reach: Reach): Promise<readonly api.Entry[]> {
     ];
   });
   const rank = ({ standing }: api.Entry): number => api.standings.indexOf(standing);
-  return open.sort((a, b) => rank(a) - rank(b) || (a.next ?? '9999').localeCompare(b.next ?? '9999'));
+  open.sort((a, b) => rank(a) - rank(b) || (a.next ?? '9999').localeCompare(b.next ?? '9999'));
+  return { entries: open, laboratory: status.value.laboratory };
+}
+
+/** The open ones, by their numbers. */
+async function incidentsAmong(
+  { connection }: Reach,
+  entries: readonly KnownEntry[],
+): Promise<ReadonlyMap<number, api.Entry['incident']>> {
+  const open = entries.filter(({ kind, closed }) => kind === 'incident' && closed === null);
+  const names = deviceNames(
+    open.length === 0 ? [] : (await connection.call('ListClients', {})).value.clients,
+  );
+  const incidents = new Map<number, api.Entry['incident']>();
+  for (const entry of open)
+    incidents.set(entry.number, {
+      ...(await matterOfIncident(connection, entry, names)),
+      stage: entry.stage,
+    });
+  return incidents;
 }
 
 async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {

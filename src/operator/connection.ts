@@ -45,7 +45,8 @@ export interface ConnectionOptions {
 type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
 type Methods = Named<Services['taa.v1.AdminService']> &
   Omit<Named<Services['taa.v1.LogService']>, 'Tail'> &
-  Named<Services['taa.v1.ReportService']>;
+  Named<Services['taa.v1.ReportService']> &
+  Pick<Services['taa.v1.SubscriberService'], 'ListConcerns'>;
 
 /** A method of administration or of the log that gives one answer. */
 type Method = keyof Methods;
@@ -166,6 +167,12 @@ export class Connection {
     );
     const sizeOf = ({ endpoint }: Node): number => sizes.get(endpoint.node) ?? -1;
     this.#turn = [...this.nodes].sort((a, b) => sizeOf(b) - sizeOf(a));
+  }
+
+  /** From now on, this node is asked first. */
+  askFirst(node: string): void {
+    const isIt = ({ endpoint }: Node): boolean => endpoint.node === node;
+    this.#turn = [...this.#turn.filter(isIt), ...this.#turn.filter((other) => !isIt(other))];
   }
 
   close(): void {

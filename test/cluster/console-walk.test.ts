@@ -154,8 +154,8 @@ test.serial('every page says what it is for, at a desk in English and on a phone
   await succeeds(t, 'subscriber', 'set', 'subscriber-of-tsa-wrong', '--name', HOSTILE);
   const expected: Readonly<Record<string, readonly (string | RegExp)[]>> = {
     lab: ['Certificates are being issued', /measured: \+\d{3} ms/],
-    overview: ['The service runs', 'One TSA failed the audit'],
-    clocks: ['laboratory reference'],
+    overview: ['The service runs', 'One TSA failed the audit', /incidents? (is|are) open/],
+    clocks: ['laboratory reference', 'fukuoka', 'osaka', 'tokyo'],
     tsas: ['tsa-honest', 'tsa-wrong'],
     register: [SHOWN, 'What is not green, and its remedy'],
     reports: ['Notices of the last 30 days'],

@@ -110,7 +110,8 @@ test.serial('one excursion of a clock is seen at every zoom from a year to a sec
   ] as const) {
     const past = await ask(clockPast, { node: 'n1', span, end });
     t.is(past.step, step);
-    t.true(past.points.length <= most, `${past.points.length} points`);
-    t.is(past.points.filter(({ highest }) => highest === 9e6).length, 1);
+    const points = past.clocks.flatMap((clock) => clock.points);
+    t.true(points.length <= most, `${points.length} points`);
+    t.is(points.filter(({ highest }) => highest === 9e6).length, 1);
   }
 });

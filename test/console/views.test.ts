@@ -1,8 +1,12 @@
 import test from 'ava';
+import type { HostClockCode } from '../../src/clock/chronyd/host-check.js';
+import type { AnomalyCode } from '../../src/clock/core/events.js';
+import type { TransitionReason } from '../../src/clock/core/machine.js';
 import { assess, type Inside } from '../../src/console/routes/assessment.js';
 import { deviceOf } from '../../src/console/routes/devices.js';
 import { surveyOf, type Clock, type Seen, type Status } from '../../src/console/routes/survey.js';
-import { clocksView } from '../../src/console/view/clocks/page.js';
+import { anomalies, transitionReasons } from '../../src/console/view/clocks/events.js';
+import { clocksView, eventTable } from '../../src/console/view/clocks/page.js';
 import type { Device } from '../../src/console/view/devices.js';
 import { length, momentText, signed, span, time } from '../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../src/console/view/html.js';
@@ -16,11 +20,19 @@ import type { Client } from '../../src/wire/gen/taa/v1/Client.js';
 import type { GetClockResponse } from '../../src/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse } from '../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
+import { contradiction } from './world.js';
 
 const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');
 const NOW = 1_800_000_000_000_000_000n;
 const names = ['fukuoka', 'osaka', 'tokyo'];
-const inside: Inside = { limits: { alarm: 1e7, stop: 5e7 }, waitingOrders: 0, interruptions: [] };
+const inside: Inside = {
+  limits: { alarm: 1e7, stop: 5e7 },
+  waitingOrders: 0,
+  interruptions: [],
+  incidents: { count: 0, newest: [] },
+  doubts: { count: 0, newest: [], known: 'all' },
+  disruptions: [],
+};
 
 /** A healthy member under the leader tokyo, but for what is given. */
 function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): Seen {
@@ -71,7 +83,7 @@ for (const [story, survey, verdict, kinds] of [
       [],
     ),
     'noTime',
-    ['clock', 'clock', 'clock'],
+    ['clock'],
   ],
 ] as const)
   test(`the overview when ${story}`, (t) => {
@@ -79,7 +91,7 @@ for (const [story, survey, verdict, kinds] of [
     t.deepEqual([found.verdict, found.concerns.map(({ kind }) => kind)], [verdict, [...kinds]]);
   });
 
-function deviceWith(client: Client): Device {
+function deviceWith(client: Client, isCurrent = true): Device {
   const healthy = {
     keys: [{}],
     lastSequence: 9,
@@ -90,8 +102,18 @@ function deviceWith(client: Client): Device {
   const { clients } = ListClients.responseDeserialize(
     ListClients.responseSerialize({ clients: [{ ...healthy, ...client }] }),
   );
-  return clients.map((each) => deviceOf(each, NOW))[0] as Device;
+  return clients.map((each) => deviceOf(each, { now: NOW, isCurrent }))[0] as Device;
 }
+
+const MINUTE = 60_000_000_000n;
+const DAY = 1_440n * MINUTE;
+const stolen = { suspended: true, compromised: true };
+const quietFor = (ns: bigint): Client => ({
+  policy: { intervalNs: String(MINUTE) },
+  lastVerdict: 'VERDICT_PASS',
+  lastAuditTaiNs: String(NOW - ns),
+  leaseEndTaiNs: String(NOW - ns + MINUTE),
+});
 
 test('a device may issue until its lease ends, it fails or it is stopped', (t) => {
   for (const [client, state] of [
@@ -99,11 +121,90 @@ test('a device may issue until its lease ends, it fails or it is stopped', (t) =
     [{ leaseEndTaiNs: String(NOW - 1n) }, 'expired'],
     [{ failed: true, lastVerdict: 'VERDICT_INCONCLUSIVE' }, 'failed'],
     [{ stopped: true }, 'stopped'],
-    [{ keys: [{ suspended: true }] }, 'stopped'],
+    [{ keys: [{ suspended: true }] }, 'suspended'],
+    [{ keys: [stolen] }, 'compromised'],
+    [{ keys: [stolen], stopped: true, held: true }, 'compromised'],
+    [{ keys: [stolen, { suspended: true }] }, 'suspended'],
+    [{ keys: [stolen, {}] }, 'certified'],
+    [{ stopped: true, held: true }, 'held'],
+    [{ ...quietFor(5n * DAY) }, 'silent'],
+    [{ ...quietFor(5n * DAY), leaseEndTaiNs: '1' }, 'silent'],
+    [{ ...quietFor(5n * DAY), lastAuditTaiNs: '0' }, 'silent'],
+    [{ ...quietFor(2n * MINUTE) }, 'expired'],
     [{ leaseEndTaiNs: '1' }, 'audited'],
     [{ certifiedSequence: 0, lastVerdict: 'VERDICT_PASS' }, 'unknown'],
   ] satisfies [Client, string][])
     t.like(deviceWith(client), { state, leaseLeftS: state === 'certified' ? 0 : null });
+});
+
+test('a device whose only key was stolen needs a new key, and nobody is advised to lift a stop', (t) => {
+  const device = deviceWith({ ...quietFor(5n * DAY), keys: [stolen] });
+  const said = textOf(overviewView(assess(surveyOf([fukuoka, osaka, tokyo], []), [device], inside), 'en'));
+  t.regex(said, /One TSA with a stolen key.*makes a new key.*taactl client add-key/);
+  t.notRegex(said, /stopped|lifts the stop/i);
+  t.regex(
+    textOf(listView([device], { text: '', state: '', page: 0 }, () => 0, 'en')),
+    /Key stolen.*5\sd ago/,
+  );
+});
+
+test('a lease is not called ended on the word of nodes that may be cut off', (t) => {
+  const alone = surveyOf([seen('osaka', { leader: '' })], ['fukuoka', 'tokyo'].map(silent));
+  const leaderless = surveyOf(
+    [seen('osaka', { leader: '' }), seen('fukuoka', { leader: '' })],
+    [silent('tokyo')],
+  );
+  t.deepEqual([alone.isCurrent, leaderless.isCurrent], [false, true]);
+  t.is(deviceWith(quietFor(2n * MINUTE), false).state, 'outdated');
+});
+
+test('what all nodes warn of is said once, also if their names and numbers differ', (t) => {
+  const warned = names.map((name, i) =>
+    seen(name, { warnings: ['no mail server is set', `the disk of ${name} is ${90 + i} % full`] }),
+  );
+  const found = assess(surveyOf(warned, []), [], inside);
+  const said = textOf(overviewView(found, 'en'));
+  t.is(found.concerns.length, 2);
+  t.is(said.split('no mail server is set').length, 2);
+  t.regex(said, /Warning from fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
+});
+
+test('all is not well while the cluster cannot tell its doubts, incidents or disruptions', (t) => {
+  const all = surveyOf([fukuoka, osaka, tokyo], []);
+  for (const unknown of [
+    { incidents: null },
+    { disruptions: null },
+    { doubts: { ...inside.doubts, known: 'notKept' } },
+    { doubts: { ...inside.doubts, known: 'notEntered' } },
+  ] as const)
+    t.is(assess(all, [], { ...inside, ...unknown }).verdict, 'attention');
+  t.is(assess(all, [], { matters: null, onlyDoubts: false }).verdict, 'ownUnknown');
+});
+
+test('the events of clocks are told in words, without codes or raw counter readings', (t) => {
+  // The compiler misses a reason or an anomaly that has no sentence.
+  const [reasons, codes]: [Record<TransitionReason, unknown>, Record<AnomalyCode | HostClockCode, unknown>] =
+    [transitionReasons, anomalies];
+  t.true('firstSample' in reasons && 'peerSilent' in codes);
+  const when = { node: 'tokyo', at: 0, label: '2026-11-24T12:00:00Z' };
+  const events = [
+    { ...when, leaf: 1, kind: 'transition', to: 'acquiring', code: 'firstSample', detail: '' },
+    {
+      ...when,
+      leaf: 2,
+      kind: 'transition',
+      to: 'disrupted',
+      code: 'emptyIntersection',
+      detail: contradiction,
+    },
+  ] as const;
+  const past = { period: { from: 0, to: 1 }, now: 1, step: 0, clocks: [], events, hasMoreEvents: false };
+  for (const language of languages)
+    t.notRegex(textOf(eventTable(past, language)), /firstSample|emptyIntersection|\d{7}/);
+  t.regex(
+    textOf(eventTable(past, 'en')),
+    /answered for the first time.*at least 200\sms ahead of what this clock knows/,
+  );
 });
 
 const tagsIn = (child: Child): readonly Tag[] =>

@@ -5,19 +5,28 @@ import { request, type IncomingHttpHeaders } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { EventEmitter, once } from 'node:events';
 import type { ExecutionContext } from 'ava';
+import { registerPage } from '../../cmd/taactl/console-register.js';
+import { reportsPage } from '../../cmd/taactl/console-reports.js';
 import { terminalOn } from '../../cmd/taactl/console-terminal.js';
 import { pagesUnder } from '../../src/console/routes/index.js';
 import { startConsole } from '../../src/console/server.js';
 import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../../src/console/view/api.js';
 import { lastResultsOf } from '../../src/host/device-counts.js';
+import { ServedRegister } from '../../src/host/register-door.js';
+import type { NodeCore } from '../../src/node/node.js';
 import { Connection } from '../../src/operator/connection.js';
 import { softwareSigner } from '../../src/pki/signer.js';
 import type { Role } from '../../src/verify/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';
 import type { TwoSubscribers } from '../rpc/two-subscribers.js';
 
-export async function nodeOf(t: ExecutionContext, world: TwoSubscribers): Promise<TestServers> {
-  const started = await startFake(t, { limits: { callsPerSecond: 1e9 } });
+/** As a clock records a jump of its reference by 200 ms. */
+export const contradiction =
+  'nict (192.0.2.1) is at least 199812345 ns ahead of what this clock knows: by it, TAI − mono is in ' +
+  '[1798761637200000000, 1798761637200100000] ns, but it must be in [1798761637000000000, 1798761637000187655] ns';
+
+export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 'n1'): Promise<TestServers> {
+  const started = await startFake(t, { name, limits: { callsPerSecond: 1e9 } });
   const { node } = started;
   const { authority } = world.cluster;
   world.stand(node);
@@ -28,7 +37,15 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers): Promis
   node.reading = world.cluster.now;
   admin.genesis = () => world.genesisFile;
   admin.clients = (id) =>
-    clients(id).map((view) => ({ ...view, lastResults: lastResultsOf(authority, view.device) }));
+    clients(id).map((view) => ({
+      ...view,
+      lastAudit: authority.audit(view.device.id, view.device.lastSequence) ?? null,
+      lastResults: lastResultsOf(authority, view.device),
+    }));
+  // Entries without texts or documents need nothing of a node but its state.
+  const register = new ServedRegister({ authority, options: { environment: {} } } as NodeCore);
+  node.doors.register.entries = (wish) => register.entries(wish);
+  node.doors.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
   return started;
 }
 
@@ -78,7 +95,7 @@ export async function consoleOf(
   const written = new EventEmitter();
   const screen: string[] = [];
   const terminal = terminalOn(keyboard, { write: (text) => written.emit('text', screen.push(text)) });
-  const pages = pagesUnder(genesis);
+  const pages = [...pagesUnder(genesis), registerPage, reportsPage(genesis)];
   const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();

@@ -32,8 +32,8 @@ export class TwoSubscribers extends AuditedDevice {
   readonly files = new Map<string, Uint8Array>();
   readonly entries: Awaited<ReturnType<RegisterDoor['entries']>>[number][] = [];
 
-  constructor() {
-    super();
+  constructor(version = 6) {
+    super(version);
     const identity = `taa://${clusterId}/client/rival-tsa`;
     const spki = spkiOf(generateKey('ecdsa-p256'));
     this.order({ command: 'registerClient', subscriber: 'rival', identity, spki, policy: {}, details: null });

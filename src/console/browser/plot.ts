@@ -4,7 +4,7 @@ import { length } from '../view/format.js';
 import type { Ink, Plot } from '../view/plot.js';
 import UPlot from './uplot.js';
 
-const HEIGHT = 280;
+const heightOf = ({ isCompact = false }: Plot): number => (isCompact ? 170 : 280);
 /** Up to so many, each value has a dot. */
 const MOST_DOTS = 90;
 
@@ -21,9 +21,9 @@ const drawn = new Map<HTMLElement, Drawn>();
 const sizes = new ResizeObserver((entries) => {
   for (const { target } of entries) {
     const element = target as HTMLElement;
-    if (element.isConnected)
-      drawn.get(element)?.chart.setSize({ width: element.clientWidth, height: HEIGHT });
-    else forget(element);
+    const known = drawn.get(element);
+    if (!element.isConnected) forget(element);
+    else known?.chart.setSize({ width: element.clientWidth, height: heightOf(known.plot) });
   }
 });
 
@@ -35,7 +35,7 @@ function forget(element: HTMLElement): void {
 
 export function drawPlot(element: HTMLElement, plot: Plot): void {
   const inks = [...plot.bands, ...plot.lines].map(({ ink }) => ink);
-  const shape = `${inks.join()} ${colour('line')}`;
+  const shape = `${inks.join()} ${colour('line')} ${heightOf(plot)}`;
   const data = [
     plot.times,
     ...plot.bands.flatMap(({ low, high }) => [high, low]),
@@ -66,7 +66,7 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
   };
   return {
     width: element.clientWidth,
-    height: HEIGHT,
+    height: heightOf(now()),
     padding: [12, 28, 0, 0],
     ms: 1,
     tzDate: (ms) => UPlot.tzDate(new Date(ms), 'Etc/UTC'),
@@ -134,7 +134,7 @@ const lonely = (values: ArrayLike<number | null | undefined>): number[] =>
     value != null && (values[i - 1] ?? values[i + 1]) == null ? [i] : [],
   );
 
-function drawRules(chart: UPlot, { limits, marks }: Plot): void {
+function drawRules(chart: UPlot, { limits, marks, shades = [], period: shown }: Plot): void {
   const { ctx, bbox } = chart;
   const size = 4 * devicePixelRatio;
   ctx.save();
@@ -145,6 +145,12 @@ function drawRules(chart: UPlot, { limits, marks }: Plot): void {
     for (const y of [ns, -ns].map((value) => chart.valToPos(value, 'y', true)))
       if (y >= bbox.top && y <= bbox.top + bbox.height)
         ctx.stroke(new Path2D(`M${bbox.left} ${y}h${bbox.width}`));
+  }
+  for (const { ink, period } of shades) {
+    const place = (at: number): number =>
+      chart.valToPos(Math.min(shown.to, Math.max(shown.from, at)), 'x', true);
+    ctx.fillStyle = `${colour(ink)}26`;
+    ctx.fillRect(place(period.from), bbox.top, place(period.to) - place(period.from), bbox.height);
   }
   for (const { ink, at } of marks) {
     ctx.fillStyle = colour(ink);

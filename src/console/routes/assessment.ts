@@ -2,11 +2,12 @@
 
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
-import type { Device } from '../view/devices.js';
-import type { Concern, Link, Member, Overview, Verdict } from '../view/overview/api.js';
+import { troubledStates, type Device } from '../view/devices.js';
+import type { Matter } from '../view/matters.js';
+import type { Concern, Link, Member, NodeSaying, Overview, Verdict } from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import { servesTime, type Seen, type Survey } from './survey.js';
+import { nodeNames, servesTime, type Seen, type Survey } from './survey.js';
 
 /** What a subscriber is not told. */
 export interface Inside {
@@ -14,13 +15,39 @@ export interface Inside {
   readonly waitingOrders: number;
   /** Those in force. */
   readonly interruptions: readonly { readonly scope: string; readonly reason: string }[];
+  /** Those that are open; null if the node cannot tell. */
+  readonly incidents: Matters | null;
+  /** Those in force. */
+  readonly doubts: Matters & { readonly known: 'all' | 'notKept' | 'notEntered' };
+  /** Of the last day, oldest first; null if the node cannot tell. */
+  readonly disruptions: readonly Disruption[] | null;
 }
 
-/** So many devices are named in one concern. */
-const MOST_NAMED = 5;
+interface Matters {
+  readonly count: number;
+  readonly newest: readonly Matter[];
+}
 
-/** @param inside null for a subscriber */
-export function assess(survey: Survey, devices: readonly Device[], inside: Inside | null): Overview {
+export interface Disruption {
+  readonly node: string;
+  /** Unit: TAI ns. */
+  readonly time: bigint;
+  readonly jumpNs: number | null;
+}
+
+/** What only a subscriber is told. */
+export interface Own {
+  /** Everything that concerns it, the newest first; null if the node cannot tell. */
+  readonly matters: readonly Matter[] | null;
+  /** Whatever is open among them is a doubt. */
+  readonly onlyDoubts: boolean;
+}
+
+/** So many devices, incidents or doubts are named. */
+export const MOST_NAMED = 5;
+
+export function assess(survey: Survey, devices: readonly Device[], known: Inside | Own): Overview {
+  const [inside, own] = 'matters' in known ? [null, known] : [known, null];
   const { best, now } = survey;
   const members = membersOf(survey);
   const leader =
@@ -34,32 +61,40 @@ export function assess(survey: Survey, devices: readonly Device[], inside: Insid
     ...(inside === null || inside.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: inside.waitingOrders } as const]),
+    ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
   return {
     ...{ leader, members, links, concerns },
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
-    verdict: verdictOf(survey, concerns, inside),
+    verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
+    otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: inside?.limits ?? null,
     devices: { all: devices.length, issuing: devices.filter(({ state }) => state === 'certified').length },
     records: Number(best.logSize),
   };
 }
 
-function verdictOf({ seen }: Survey, concerns: readonly Concern[], inside: Inside | null): Verdict {
+function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: Own): Verdict {
+  if (concerns.length === 0) return 'ownWell';
+  if (concerns.every(({ kind }) => kind === 'untold')) return 'ownUnknown';
+  return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
+}
+
+function verdictOf({ seen }: Survey, concerns: readonly Concern[], inside: Inside): Verdict {
   const has = (kind: Concern['kind']): boolean => concerns.some((concern) => concern.kind === kind);
-  if (inside === null) return concerns.length > 0 ? 'ownAttention' : 'ownWell';
   if (has('noLeader')) return 'noMajority';
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
   if (inside.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
   if (has('fragile')) return 'fragile';
-  return concerns.length > 0 ? 'attention' : 'well';
+  if (concerns.length === 0) return 'well';
+  // A doubt can stay for years, and must not hide that something new needs a person.
+  return concerns.every(({ kind }) => kind === 'doubts') ? 'doubts' : 'attention';
 }
 
-/** The members, and whatever else is among the endpoints. */
-function membersOf({ seen, silent, best }: Survey): readonly Member[] {
-  const names = new Set([...best.nodes, ...seen, ...silent].map(({ node }) => node));
-  return [...names].sort().map((name) => {
+function membersOf(survey: Survey): readonly Member[] {
+  const { seen, best } = survey;
+  return nodeNames(survey).map((name) => {
     const own = seen.find(({ node }) => node === name);
     const site = own?.status.site ?? best.nodes.find(({ node }) => node === name)?.site ?? '';
     return { name, site, clock: own === undefined ? null : clockNowOf(own.clock) };
@@ -106,7 +141,15 @@ function clusterConcerns(
     ...(isLed && best.criticalSites.length > 0
       ? [{ kind: 'fragile', sites: best.criticalSites } as const]
       : []),
-    ...seen.flatMap((own) => nodeConcerns(own, inside.limits, isLed)),
+    ...clockConcerns(seen, inside.limits),
+    ...alike(
+      'impaired',
+      seen.flatMap((own) => impairmentsOf(own, isLed)),
+    ),
+    ...alike(
+      'warning',
+      seen.flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says }))),
+    ),
     ...best.nodes
       .filter(({ node }) => !isAsked(node))
       .map(({ node }) => ({ kind: 'notAsked', node }) as const),
@@ -114,32 +157,89 @@ function clusterConcerns(
   ];
 }
 
-function nodeConcerns(
-  { node, status, clock }: Seen,
-  limits: ClockLimits | null,
-  isLed: boolean,
-): readonly Concern[] {
-  const { state, bound } = clockNowOf(clock);
+function groupsOf<T>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+): readonly (readonly [key: string, items: readonly T[]])[] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return [...groups];
+}
+
+function clockConcerns(seen: readonly Seen[], limits: ClockLimits | null): readonly Concern[] {
+  const clocks = seen.map(({ node, clock }) => ({ node, ...clockNowOf(clock) }));
+  const uncertain = clocks
+    .filter(
+      ({ state, bound }) =>
+        state === 'synchronised' && bound !== null && limits !== null && bound > limits.alarm,
+    )
+    .map(({ node }) => node);
+  return [
+    ...groupsOf(clocks, ({ state }) => state)
+      .filter(([state]) => state !== 'synchronised')
+      .map(([state, group]) => ({ kind: 'clock', state, nodes: group.map(({ node }) => node) }) as const),
+    ...(uncertain.length === 0 ? [] : [{ kind: 'uncertain', nodes: uncertain } as const]),
+  ];
+}
+
+/** Without those that another concern says already. */
+function impairmentsOf({ node, status, clock }: Seen, isLed: boolean): readonly NodeSaying[] {
   const isTold = (reason: string): boolean =>
-    (!isLed && reason === 'NO_QUORUM') || (bound === null && reason.startsWith('CLOCK_'));
+    (!isLed && reason === 'NO_QUORUM') || (clockNowOf(clock).bound === null && reason.startsWith('CLOCK_'));
   const explained = (reason: string): string =>
     status.impairmentDetails.find((detail) => detail.startsWith(reason)) ??
     (isErrorReason(reason)
       ? `${reason}: ${reasonInfo(reason).meaning} ${reasonInfo(reason).remedy}`
       : reason);
-  const isUncertain = state === 'synchronised' && bound !== null && limits !== null && bound > limits.alarm;
+  return status.impairments
+    .filter((reason) => !isTold(reason))
+    .map((reason) => ({ node, says: explained(reason) }));
+}
+
+/** One concern for all nodes that say the same, apart from their own name and from numbers. */
+const alike = (kind: 'impaired' | 'warning', sayings: readonly NodeSaying[]): readonly Concern[] =>
+  groupsOf(sayings, ({ node, says }) =>
+    (node === '' ? says : says.replaceAll(node, '')).replace(/[-+]?\d[\d.,]*( ?[mun]?s\b)?/g, ''),
+  ).map(([, group]) => ({ kind, sayings: group }));
+
+const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
+
+const ownConcerns = ({ matters }: Own): readonly Concern[] =>
+  matters?.filter(({ status }) => status === 'open').map(asConcern) ?? [{ kind: 'untold', what: 'own' }];
+
+/** What the log and the register know, and no node's status shows. */
+function recordedConcerns({ incidents, doubts, disruptions }: Inside): readonly Concern[] {
+  const listed = (kind: 'incidents' | 'doubts', { count, newest }: Matters): readonly Concern[] =>
+    count === 0 ? [] : [{ kind, count, newest }];
   return [
-    ...(state === 'synchronised' ? [] : [{ kind: 'clock', node, state } as const]),
-    ...(isUncertain ? [{ kind: 'uncertain', node } as const] : []),
-    ...status.impairments
-      .filter((reason) => !isTold(reason))
-      .map((reason) => ({ kind: 'impaired', node, says: explained(reason) }) as const),
-    ...status.warnings.map((says) => ({ kind: 'warning', node, says }) as const),
+    ...(disruptions === null
+      ? [{ kind: 'untold', what: 'disruptions' } as const]
+      : disruptionConcerns(disruptions)),
+    ...(incidents === null
+      ? [{ kind: 'untold', what: 'incidents' } as const]
+      : listed('incidents', incidents)),
+    ...listed('doubts', doubts),
+    ...(doubts.known === 'all' ? [] : [{ kind: 'untold', what: doubts.known } as const]),
+  ];
+}
+
+function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concern[] {
+  const last = disruptions.at(-1);
+  if (last === undefined) return [];
+  const jumps = disruptions.flatMap(({ jumpNs }) => jumpNs ?? []);
+  const nodes = [...new Set(disruptions.map(({ node }) => node))].sort();
+  return [
+    {
+      kind: 'disrupted',
+      nodes,
+      last: label(last.time),
+      jumpNs: jumps.length === 0 ? null : Math.max(...jumps),
+    },
   ];
 }
 
 const deviceConcerns = (devices: readonly Device[]): readonly Concern[] =>
-  (['failed', 'expired', 'stopped'] as const).flatMap((state) => {
+  troubledStates.flatMap((state) => {
     const found = devices.filter((device) => device.state === state);
     const first = found.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name }));
     return found.length === 0 ? [] : [{ kind: 'devices', state, count: found.length, first } as const];

@@ -2,7 +2,7 @@
 
 import { answering, type ConsolePage } from '../route.js';
 import { clockPast, clocks, type NodeClock, type Source } from '../view/clocks/api.js';
-import { pastOfClock } from './clock-past.js';
+import { pastOfClocks } from './clock-past.js';
 import { clockNowOf, limitsOf } from './clock-state.js';
 import { survey, type Clock } from './survey.js';
 
@@ -19,7 +19,7 @@ export const clocksPage: ConsolePage = {
       ];
       return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), limits: await limitsOf(connection) };
     }),
-    answering(clockPast, (asked, { connection }) => pastOfClock(asked, connection)),
+    answering(clockPast, (asked, { connection }) => pastOfClocks(asked, connection)),
   ],
 };
 

@@ -1,16 +1,20 @@
 /** The audits of one device over a period: sums for the plot, and only the newest as rows. */
 
+import { doubtsOfAudit } from '../../history/audit-doubts.js';
 import { instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
 import type { Connection } from '../../operator/connection.js';
+import { listDoubts } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';
 import { wordsIn } from '../../report/rendering/words.js';
+import { concernsDevice, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
 import type { PastAuditMessage } from '../../wire/past-audits.js';
 import type { Given } from '../route.js';
 import { translated } from '../view/language.js';
 import type { Audit, DevicePast } from '../view/tsas/api.js';
 import type { Window } from '../view/window.js';
-import { label } from './instants.js';
+import { label, posixMs } from './instants.js';
+import { matterOfDoubt } from './matters.js';
 import { survey } from './survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
 
@@ -37,9 +41,18 @@ export async function pastOfDevice(
     });
     rows.push(...audits.slice(-MOST_ROWS).reverse());
   }
+  const listed = await listDoubts(connection);
+  const doubts = listed?.doubts.filter((doubt) => !isWithdrawn(doubt) && concernsDevice(doubt, device)) ?? [];
+  const shown = doubts.flatMap((doubt) => {
+    const [from, to] = [doubt.since === null ? 0 : posixMs(doubt.since), posixMs(doubt.until)];
+    const isShown = doubt.devices.length > 0 || (from <= period.to && period.from <= to);
+    return isShown ? [{ ...matterOfDoubt(doubt, new Map()), devices: [], period: { from, to } }] : [];
+  });
   return {
     period,
     now,
+    doubts: shown.reverse(),
+    areDoubtsKnown: listed?.complete === true,
     step: steps.some(({ count }) => count > 1) ? Number(grid.step / NS_PER_MS) : 0,
     points: steps.map((step) => ({
       at: placeOf(step, grid, period),
@@ -49,7 +62,7 @@ export async function pastOfDevice(
       failed: step.faults,
       undecided: step.undecided,
     })),
-    audits: rows.slice(0, MOST_ROWS).map(auditOf),
+    audits: rows.slice(0, MOST_ROWS).map((row) => auditOf(row, doubtsOfAudit(doubts, device, row))),
   };
 }
 
@@ -69,7 +82,7 @@ function beginningOfNewest(
   return from;
 }
 
-function auditOf(row: PastAuditMessage): Audit {
+function auditOf(row: PastAuditMessage, doubts: readonly Doubt[]): Audit {
   const { sequence, leaf, node, found } = row;
   const code = reasonOf(row);
   const reason = { en: translated(wordsIn('en').reasons, code), ja: translated(wordsIn('ja').reasons, code) };
@@ -79,6 +92,7 @@ function auditOf(row: PastAuditMessage): Audit {
     moment: label((row.end?.recorded ?? row.recorded) + NS_PER_MS),
     result: resultOf(row),
     reason: code === '' ? null : reason,
+    doubts: doubts.map(({ id }) => id),
     found: found && { low: Number(found.low), high: Number(found.high) },
   };
 }

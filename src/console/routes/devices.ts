@@ -6,12 +6,19 @@ import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { Device, DeviceState } from '../view/devices.js';
 import { label } from './instants.js';
+import type { Survey } from './survey.js';
+
+/** A device is silent once this many audits in a row are missing, and its lease has ended. */
+const MISSED_AUDITS = 3n;
+
+type Present = Pick<Survey, 'now' | 'isCurrent'>;
 
 const seconds = (ns: bigint): number => Math.max(0, Number(ns) / 1e9);
 
-/** @param now TAI ns */
-export function deviceOf(client: Client__Output, now: bigint): Device {
-  const state = stateOf(client, now);
+export function deviceOf(client: Client__Output, present: Present): Device {
+  const { now } = present;
+  const state = stateOf(client, present);
+  const audited = lastAuditOf(client);
   const [sequence, at] = [Number(client.certifiedSequence), BigInt(client.certifiedTaiNs)];
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
   return {
@@ -19,6 +26,7 @@ export function deviceOf(client: Client__Output, now: bigint): Device {
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
+    auditAgeS: audited === null ? null : seconds(now - audited),
     certificate: sequence === 0 ? null : { sequence, at: label(at), ageS: seconds(now - at) },
     leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
     // A measurement always has a width.
@@ -26,13 +34,43 @@ export function deviceOf(client: Client__Output, now: bigint): Device {
   };
 }
 
-function stateOf(client: Client__Output, now: bigint): DeviceState {
-  if (client.stopped || client.keys.every(({ suspended }) => suspended)) return 'stopped';
+/** An older node tells the time of an audit only if it was certified. Unit: TAI ns. */
+function lastAuditOf(client: Client__Output): bigint | null {
+  const isCertified = client.certifiedSequence === client.lastSequence;
+  return BigInt(client.lastAuditTaiNs) || (isCertified && BigInt(client.certifiedTaiNs)) || null;
+}
+
+function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceState {
+  const { keys, policy } = client;
+  // First, because lifting a stop or a hold would not bring such a device back.
+  if (keys.length > 0 && keys.every(({ compromised }) => compromised)) return 'compromised';
+  if (client.held) return 'held';
+  if (client.stopped) return 'stopped';
+  if (keys.every(({ suspended }) => suspended)) return 'suspended';
   if (client.lastSequence === '0') return 'new';
   if (client.failed || client.lastVerdict === 'VERDICT_FAIL') return 'failed';
-  if (client.certifiedSequence === '0') return client.lastVerdict === 'VERDICT_PASS' ? 'unknown' : 'expired';
-  if (client.leaseEndTaiNs === client.certifiedTaiNs) return 'audited';
-  return now <= BigInt(client.leaseEndTaiNs) ? 'certified' : 'expired';
+
+  const isCertified = client.certifiedSequence !== '0';
+  const hasLease = isCertified && client.leaseEndTaiNs !== client.certifiedTaiNs;
+  if (hasLease && now <= BigInt(client.leaseEndTaiNs)) return 'certified';
+  const audited = lastAuditOf(client);
+  const isSilent =
+    audited !== null && policy !== null && now - audited > MISSED_AUDITS * BigInt(policy.intervalNs);
+  if (!isSilent && isCertified && !hasLease) return 'audited';
+  if (!isSilent && !isCertified && client.lastVerdict === 'VERDICT_PASS') return 'unknown';
+  if (!isCurrent) return 'outdated';
+  return isSilent ? 'silent' : 'expired';
+}
+
+/** From the node that knows most. @param device its id; empty: all */
+export async function clientsAt(
+  connection: Connection,
+  { bestNode }: Survey,
+  device = '',
+): Promise<readonly Client__Output[]> {
+  // A call that was under way at the survey may have put another node first since.
+  connection.askFirst(bestNode);
+  return (await connection.call('ListClients', { device })).value.clients;
 }
 
 /** @throws RpcError NOT_FOUND */

@@ -1,13 +1,32 @@
 /** The page Overview. */
 
+import { clockFactsOf } from '../../auditor/clock-history.js';
 import type { Connection } from '../../operator/connection.js';
+import { listDoubts } from '../../operator/doubts.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { isWithdrawn } from '../../verify/doubts/doubt.js';
+import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { answering, type ConsolePage } from '../route.js';
+import { jumpIn } from '../view/clocks/events.js';
+import type { Matter } from '../view/matters.js';
 import { overview } from '../view/overview/api.js';
-import { assess, type Inside } from './assessment.js';
+import { assess, MOST_NAMED, type Disruption, type Inside, type Own } from './assessment.js';
 import { limitsOf } from './clock-state.js';
-import { deviceOf } from './devices.js';
+import { clientsAt, deviceOf } from './devices.js';
+import {
+  deviceNames,
+  mattersOfConcerns,
+  matterOfDoubt,
+  matterOfIncident,
+  type DeviceNames,
+} from './matters.js';
 import { survey } from './survey.js';
+
+/** For how long a disruption of a clock is shown. Unit: ns. */
+const DISRUPTION_SHOWN = 86_400_000_000_000n;
+/** Changes of state that are searched for disruptions. */
+const MOST_TRANSITIONS = 256;
 
 export const overviewPage: ConsolePage = {
   id: 'overview',
@@ -16,31 +35,110 @@ export const overviewPage: ConsolePage = {
   routes: [
     answering(overview, async (_asked, { connection }) => {
       const found = await survey(connection);
-      const [{ value }, inside] = await Promise.all([
-        connection.call('ListClients', {}),
-        connection.isOfSubscriber ? null : insideOf(connection),
-      ]);
-      const devices = value.clients.map((client) => deviceOf(client, found.now));
-      return assess(found, devices, inside);
+      const clients = await clientsAt(connection, found);
+      const read = connection.isOfSubscriber ? ownOf : insideOf;
+      const known = await read(connection, deviceNames(clients), found.now, Number(found.best.logSize));
+      return assess(
+        found,
+        clients.map((client) => deviceOf(client, found)),
+        known,
+      );
     }),
   ],
 };
 
-async function insideOf(connection: Connection): Promise<Inside> {
-  const [limits, orders, interruptions] = await Promise.all([
-    limitsOf(connection),
-    connection.call('ListWaitingOrders', {}).catch(nullIfOlder),
-    connection.call('ListInterruptions', {}).catch(nullIfOlder),
-  ]);
+async function ownOf(connection: Connection, names: DeviceNames, now: bigint): Promise<Own> {
+  const listed = await connection.call('ListConcerns', {}).catch(nullIfUnable);
+  const concerns = listed?.value.concerns.toReversed();
   return {
-    limits,
-    waitingOrders: orders?.value.orders.length ?? 0,
-    interruptions: interruptions?.value.interruptions.filter(({ inForce }) => inForce) ?? [],
+    matters: concerns === undefined ? null : mattersOfConcerns(concerns, names, now),
+    onlyDoubts: concerns?.every(({ kind, open }) => !open || kind === 'doubt') ?? false,
   };
 }
 
-/** A node that does not know the call has none of these. */
-function nullIfOlder(error: unknown): null {
-  if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return null;
+async function insideOf(
+  connection: Connection,
+  names: DeviceNames,
+  now: bigint,
+  logSize: number,
+): Promise<Inside> {
+  const [limits, orders, interruptions, doubts] = await Promise.all([
+    limitsOf(connection),
+    connection.call('ListWaitingOrders', {}).catch(nullIfUnable),
+    connection.call('ListInterruptions', {}).catch(nullIfUnable),
+    listDoubts(connection),
+  ]);
+  const inForce = doubts?.doubts.filter((doubt) => !isWithdrawn(doubt)) ?? [];
+  return {
+    limits,
+    waitingOrders: orders?.value.orders.length ?? 0,
+    interruptions: interruptions?.value.interruptions.filter((each) => each.inForce) ?? [],
+    incidents: await incidentsOf(connection, names).catch(nullIfUnable),
+    doubts: {
+      count: inForce.length,
+      newest: inForce
+        .slice(-MOST_NAMED)
+        .reverse()
+        .map((doubt) => matterOfDoubt(doubt, names)),
+      known: doubts === null ? 'notKept' : doubts.complete ? 'all' : 'notEntered',
+    },
+    disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfUnable),
+  };
+}
+
+async function incidentsOf(connection: Connection, names: DeviceNames): Promise<Inside['incidents']> {
+  const open: RegisterEntry__Output[] = [];
+  for (let start = 1; start > 0;) {
+    const { entries, next } = (await connection.call('ListEntries', { withoutTexts: true, start })).value;
+    open.push(...entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === '0'));
+    start = Number(next) > start ? Number(next) : 0;
+  }
+  const newest: Matter[] = [];
+  for (const entry of open.slice(-MOST_NAMED).reverse()) {
+    const { number, openedLeaf, sinceTaiNs, sites, subscribers, texts } = entry;
+    // Texts are files at the node, so only those that are shown are read.
+    const withTexts =
+      texts.length === 0 ? null : await connection.call('ListEntries', { start: number, count: 1 });
+    const title = withTexts?.value.entries[0]?.title ?? '';
+    const incident = {
+      number: Number(number),
+      opened: Number(openedLeaf),
+      since: BigInt(sinceTaiNs),
+      title,
+      sites,
+      subscribers,
+    };
+    newest.push(await matterOfIncident(connection, incident, names));
+  }
+  return { count: open.length, newest };
+}
+
+/** A clock that follows a jump of its reference is synchronised again within seconds. Only the log still shows the jump. */
+async function disruptionsOf(
+  connection: Connection,
+  now: bigint,
+  end: number,
+): Promise<readonly Disruption[]> {
+  const filter = { type: 'clockTransition' };
+  const records = await new LogReader(connection).find({
+    filter,
+    start: 0,
+    end,
+    limit: MOST_TRANSITIONS,
+    newest: true,
+  });
+  return records
+    .flatMap(({ index, leaf }) => clockFactsOf(index, leaf))
+    .flatMap((fact) => {
+      const time = fact.time ?? fact.committed;
+      if (fact.kind !== 'transition' || time === null || now - time > DISRUPTION_SHOWN) return [];
+      const isDisruption = (fact.to === 'disrupted' || fact.to === 'quarantined') && fact.from !== fact.to;
+      return isDisruption ? [{ node: fact.node, time, jumpNs: jumpIn(fact.detail) }] : [];
+    });
+}
+
+/** The node runs a program that does not know the call, or is still preparing its index. */
+function nullIfUnable(error: unknown): null {
+  if (error instanceof RpcError && ['METHOD_UNKNOWN', 'CATCHING_UP'].includes(error.reason)) return null;
   throw error;
 }

@@ -22,6 +22,10 @@ export interface Survey {
   readonly silent: readonly { readonly node: string; readonly error: RpcError }[];
   /** The leader's view, or else that of the longest log. */
   readonly best: Status;
+  /** The endpoint that gave it. */
+  readonly bestNode: string;
+  /** False if the nodes that answer may be cut off from others that go on without them. */
+  readonly isCurrent: boolean;
   /** By the cluster, never by this computer. Unit: TAI ns. */
   readonly now: bigint;
 }
@@ -44,33 +48,30 @@ export async function survey(connection: Connection): Promise<Survey> {
     else if (clock !== undefined) seen.push({ node: status.node, status: status.value, clock: clock.value });
   }
   const found = surveyOf(seen, silent);
-  await avoidStale(connection, found);
+  // Other calls go to the node that answered last. If it has been cut off since, a lease that was renewed would seem to have ended.
+  connection.askFirst(found.bestNode);
   return found;
 }
 
 /** @throws RpcError if nothing was seen: a refusal rather than a silence, because it says more */
 export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey {
-  const views = seen.map(({ status }) => status).sort((a, b) => Number(b.logSize) - Number(a.logSize));
-  const newestTerm = Math.max(...views.map(({ term }) => Number(term)));
-  const best =
-    views.find(({ role, term }) => role === 'RAFT_ROLE_LEADER' && Number(term) === newestTerm) ?? views[0];
-  if (best === undefined)
+  const views = seen.toSorted((a, b) => Number(b.status.logSize) - Number(a.status.logSize));
+  const newestTerm = Math.max(...views.map(({ status }) => Number(status.term)));
+  const leads = ({ status }: Seen): boolean =>
+    status.role === 'RAFT_ROLE_LEADER' && Number(status.term) === newestTerm;
+  const newest = views.find(leads) ?? views[0];
+  if (newest === undefined)
     throw (silent.find(({ error }) => !error.retryable) ?? silent[0])?.error ?? new RpcError('UNREACHABLE');
+  const { status: best, node: bestNode } = newest;
+  // A subscriber is told neither the leader nor the members, and can only count its endpoints.
+  const isCurrent =
+    best.leader !== '' || 2 * seen.length > Math.max(best.nodes.length, seen.length + silent.length);
   // Cluster time stands still without a majority, while leases run out.
   const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
   const now = times.reduce((a, b) => (a > b ? a : b), BigInt(best.clusterTimeTaiNs));
-  return { seen, silent, best, now };
+  return { seen, silent, best, bestNode, isCurrent, now };
 }
 
-/** Unit: ns. */
-const STALE = 5_000_000_000n;
-
-/** Other calls go to the node that answered last, which may have been cut off since and know nothing new. */
-async function avoidStale(connection: Connection, { seen, best }: Survey): Promise<void> {
-  const first = seen.find(({ node }) => node === connection.inTurn()[0]?.endpoint.node)?.status;
-  const isBehind =
-    first === undefined ||
-    (Number(first.logSize) < Number(best.logSize) &&
-      BigInt(first.clusterTimeTaiNs) + STALE < BigInt(best.clusterTimeTaiNs));
-  if (isBehind) await connection.askNewest();
-}
+/** The members, and whatever else is among the endpoints; sorted. */
+export const nodeNames = ({ best, seen, silent }: Survey): readonly string[] =>
+  [...new Set([...best.nodes, ...seen, ...silent].map(({ node }) => node))].sort();

@@ -5,8 +5,8 @@ import { nameOf } from '../../operator/device-name.js';
 import { answering, ordering, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { pastOfDevice } from './device-past.js';
-import { clientOf, deviceOf } from './devices.js';
 import { evidenceRoutes } from './evidence.js';
+import { clientOf, clientsAt, deviceOf } from './devices.js';
 import { label } from './instants.js';
 import { GLANCE_MS, survey } from './survey.js';
 
@@ -34,9 +34,8 @@ export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
   module: 'view/tsas/page.js',
   routes: [
     answering(api.devices, async (_asked, { connection }) => {
-      const { now } = await survey(connection);
-      const { value } = await connection.call('ListClients', {});
-      return value.clients.map((client) => deviceOf(client, now));
+      const found = await survey(connection);
+      return (await clientsAt(connection, found)).map((client) => deviceOf(client, found));
     }),
     answering(api.device, (asked, { connection }) => detailsOf(connection, asked.text('device'))),
     answering(api.devicePast, (asked, { connection }) => pastOfDevice(asked, connection)),
@@ -48,24 +47,26 @@ export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
 
 async function detailsOf(connection: Connection, device: string): Promise<api.DeviceDetails> {
   // Each node knows only its own sessions.
-  const [{ now }, sessions] = await Promise.all([
+  const [found, sessions] = await Promise.all([
     survey(connection),
     connection.callAll('ListClients', { device }, GLANCE_MS),
   ]);
+  connection.askFirst(found.bestNode);
   const client = await clientOf(connection, device);
   const { policy, stopReason, stopOrder, stopAcknowledged } = client;
   return {
-    ...deviceOf(client, now),
+    ...deviceOf(client, found),
     connectedTo: sessions
       .filter((each) => 'value' in each && each.value.clients[0]?.connected)
       .map(({ node }) => node),
-    audits: Number(client.lastSequence),
+    lastSequence: Number(client.lastSequence),
+    isHeld: client.held,
     limit: Number(policy?.limitNs),
     interval: Number(policy?.intervalNs),
     lease: Number(policy?.leaseNs),
     stop: client.stopped
       ? { reason: stopReason, leaf: Number(stopOrder), acknowledged: stopAcknowledged }
       : null,
-    now: label(now),
+    now: label(found.now),
   };
 }

@@ -1,27 +1,43 @@
-/** A TSA as several pages show it. */
+/** A TSA as several pages, and `taactl client list`, show it. */
 
 import { length, signed } from './format.js';
-import type { Tag } from './html.js';
+import type { Child, Tag } from './html.js';
 import { inBoth, type Language } from './language.js';
-import { badge, type Tone } from './parts.js';
+import { badge, code, type Tone } from './parts.js';
 
-/** The worst first. `unknown`: the node is too old to tell of leases. */
-export const deviceStates = [
+/** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
+export const troubledStates = [
+  /** Every key of it was reported as stolen. */
+  'compromised',
   'failed',
+  /** Held after a recovery of the cluster. */
+  'held',
+  /** It has not been audited for several intervals. */
+  'silent',
+  /** It is audited, but got no certificate in time. */
   'expired',
   'stopped',
-  'new',
-  'unknown',
-  'certified',
-  'audited',
+  /** It has no usable key, but one that can be restored. */
+  'suspended',
+  /** The last known lease has ended, but the nodes that answer may have missed a newer one. */
+  'outdated',
 ] as const;
+export type TroubledState = (typeof troubledStates)[number];
+
+/** The worst first. `unknown`: the node is too old to tell of leases. */
+export const deviceStates = [...troubledStates, 'new', 'unknown', 'certified', 'audited'] as const;
 export type DeviceState = (typeof deviceStates)[number];
+
+export const isTroubled = (state: DeviceState): state is TroubledState =>
+  troubledStates.some((troubled) => troubled === state);
 
 export interface Device {
   readonly id: string;
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceState;
+  /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
+  readonly auditAgeS: number | null;
   readonly certificate: { readonly sequence: number; readonly at: string; readonly ageS: number } | null;
   /** Null unless it may issue. */
   readonly leaseLeftS: number | null;
@@ -29,10 +45,15 @@ export interface Device {
   readonly found: { readonly low: number; readonly high: number } | null;
 }
 
-const deviceTones: Readonly<Record<DeviceState, Tone>> = {
+export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
+  compromised: 'bad',
   failed: 'bad',
+  held: 'warn',
+  silent: 'warn',
   expired: 'warn',
   stopped: 'warn',
+  suspended: 'warn',
+  outdated: 'quiet',
   new: 'quiet',
   unknown: 'quiet',
   certified: 'good',
@@ -41,24 +62,107 @@ const deviceTones: Readonly<Record<DeviceState, Tone>> = {
 
 export const deviceWords = inBoth<Readonly<Record<DeviceState, string>>>({
   en: {
-    failed: 'Outside the limit',
+    compromised: 'Key stolen',
+    failed: 'Failed',
+    held: 'Held',
+    silent: 'Silent',
     expired: 'Lease ended',
     stopped: 'Stopped',
+    suspended: 'Key suspended',
+    outdated: 'Not known',
     new: 'Not audited yet',
     unknown: 'Passed last audit',
     certified: 'May issue',
     audited: 'Audited only',
   },
   ja: {
-    failed: '規格外',
+    compromised: '鍵の危殆化',
+    failed: '不合格',
+    held: '保留中',
+    silent: '監査途絶',
     expired: 'リース切れ',
     stopped: '停止中',
+    suspended: '鍵の一時停止',
+    outdated: '不明',
     new: '未監査',
     unknown: '前回の監査に合格',
     certified: '発行可',
     audited: '監査のみ',
   },
 });
+
+/** What has happened and who does what. A subscriber is not shown commands that only the TAA's staff may give. */
+const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...commands: string[]]>>>({
+  en: {
+    compromised: [
+      'Every key of the TSA was reported as stolen and is refused for ever, so a release does not help. Its owner makes a new key, and the TAA registers it.',
+      'taactl client add-key CERTIFICATE',
+    ],
+    failed: [
+      'Its clock is outside the limit. Its owner corrects the clock; the next audit that passes permits issuing again.',
+    ],
+    held: [
+      'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
+      'taactl recovery review',
+      'taactl recovery release DEVICE',
+    ],
+    silent: [
+      'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
+    ],
+    expired: [
+      'Its recent audits gave no certificate in time. Its history shows why.',
+      'taactl client history DEVICE',
+    ],
+    stopped: [
+      'An administrator of the TAA lifts the stop once its reason is gone. A stop for an interruption of the service ends with the interruption.',
+      'taactl client release DEVICE --reason TEXT',
+    ],
+    suspended: [
+      'The TSA has no key with which it can connect. The TAA restores the suspended key, or registers a new one.',
+      'taactl client restore-key DEVICE SHA256 --reason TEXT',
+    ],
+    outdated: [
+      'Too few nodes answer to tell whether the TSA got a newer certificate. Check the network between this computer and the nodes.',
+    ],
+  },
+  ja: {
+    compromised: [
+      'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。所有者が新しい鍵を作成し、TAA が登録します。',
+      'taactl client add-key CERTIFICATE',
+    ],
+    failed: [
+      '時計の時刻差が規格値を超えています。所有者が時計を合わせ、次の監査に合格すると再び発行できます。',
+    ],
+    held: [
+      'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
+      'taactl recovery review',
+      'taactl recovery release DEVICE',
+    ],
+    silent: [
+      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
+    ],
+    expired: [
+      '直近の監査では、リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。',
+      'taactl client history DEVICE',
+    ],
+    stopped: [
+      '停止の理由がなくなったら、TAA の管理者が解除します。サービスの休止による停止は、休止の終了とともに解除されます。',
+      'taactl client release DEVICE --reason TEXT',
+    ],
+    suspended: [
+      '接続に使える鍵がありません。TAA が一時停止中の鍵を回復するか、新しい鍵を登録します。',
+      'taactl client restore-key DEVICE SHA256 --reason TEXT',
+    ],
+    outdated: [
+      '応答するノードが少なく、新しい証明書が発行されたかを確認できません。この端末とノードの間のネットワークを確認してください。',
+    ],
+  },
+});
+
+export function deviceAdvice(state: TroubledState, language: Language, isOfSubscriber: boolean): Child {
+  const [text, ...commands] = advice[language][state];
+  return [text, !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)])];
+}
 
 export const deviceBadge = (state: DeviceState, language: Language): Tag =>
   badge(deviceTones[state], deviceWords[language][state]);

@@ -19,6 +19,13 @@ export interface PastAnswer {
   readonly step: number;
 }
 
+export interface LabelledPlot {
+  /** Says in words what the plot shows; unique among the plots of a page. */
+  readonly label: string;
+  readonly title?: Child;
+  readonly plot: Omit<Plot, 'period' | 'onZoom'>;
+}
+
 const presets = [5 * MINUTE, HOUR, DAY, 30 * DAY, YEAR];
 
 const words = inBoth({
@@ -123,26 +130,36 @@ export class Past<Answer extends PastAnswer> {
     );
   }
 
-  /** Controls, plot and legend. @param label says in words what the plot shows */
-  view(
-    label: string,
-    keys: readonly Key[],
-    plotOf: (answer: Answer) => Omit<Plot, 'period' | 'onZoom'>,
-  ): Child {
+  /** Controls, plots of the same period, and their legend. */
+  view(keys: readonly Key[], plotsOf: (answer: Answer) => readonly LabelledPlot[]): Child {
     const { language } = this.#visit;
     const [say, answer] = [words[language], this.#answer];
     const loading = shellWords[language].loading;
     const trouble = this.#failure && failureBanner(this.#failure, language);
     if (answer === null) return [this.#controls(), trouble ?? h('p', { class: 'loading plot' }, loading)];
     const { period, now, step } = answer;
-    const plot = { ...plotOf(answer), period, onZoom: (chosen: Period) => this.show(windowOf(chosen, now)) };
     const range = [period.from, period.to].map((ms) => timeText(labelOfMs(ms))).join(' – ');
+    const onZoom = (chosen: Period): void => this.show(windowOf(chosen, now));
+    const drawn = ({ label, title, plot }: LabelledPlot): Child => [
+      title !== undefined && h('h3', { key: `title ${label}` }, title),
+      plot.times.length === 0
+        ? h(
+            'div',
+            { class: plot.isCompact === true ? 'plot compact' : 'plot', key: `empty ${label}` },
+            empty(say.nothing),
+          )
+        : h('div', {
+            class: plot.isCompact === true ? 'plot compact' : 'plot',
+            key: label,
+            role: 'img',
+            'aria-label': `${label}, ${range}`,
+            plot: { ...plot, period, onZoom },
+          }),
+    ];
     return [
       this.#controls(),
       trouble,
-      plot.times.length === 0
-        ? h('div', { class: 'plot' }, empty(say.nothing))
-        : h('div', { class: 'plot', role: 'img', 'aria-label': `${label}, ${range}`, plot }),
+      plotsOf(answer).map(drawn),
       legend(keys),
       note(
         this.#isOutdated

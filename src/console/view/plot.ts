@@ -24,8 +24,12 @@ export interface Plot {
   readonly limits: readonly { readonly ink: Ink; readonly ns: number }[];
   /** What happened at a time. */
   readonly marks: readonly { readonly ink: Ink; readonly at: number }[];
+  /** Periods that are tinted over the whole height. */
+  readonly shades?: readonly { readonly ink: Ink; readonly period: Period }[];
   /** What is shown of the time with this index while the pointer is on it. */
   readonly describe: (index: number) => string;
+  /** Lower than usual, for several plots above each other. */
+  readonly isCompact?: boolean;
   readonly onZoom: (period: Period) => void;
 }
 

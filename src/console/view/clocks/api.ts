@@ -42,18 +42,24 @@ export interface ClockPoint {
   readonly bound: number | null;
 }
 
-export type ClockEvent = { readonly leaf: number; readonly at: number; readonly label: string } & (
-  | { readonly kind: 'transition'; readonly to: string; readonly says: string }
-  | { readonly kind: 'anomaly' | 'recovery'; readonly says: string }
+export type ClockEvent = {
+  readonly leaf: number;
+  readonly node: string;
+  readonly at: number;
+  readonly label: string;
+} & (
+  | { readonly kind: 'transition'; readonly to: string; readonly code: string; readonly detail: string }
+  | { readonly kind: 'anomaly' | 'recovery'; readonly code: string; readonly detail: string }
   | { readonly kind: 'started' }
 );
 
 export interface ClockPast extends PastAnswer {
-  readonly points: readonly ClockPoint[];
+  readonly clocks: readonly { readonly node: string; readonly points: readonly ClockPoint[] }[];
   /** Newest first. */
   readonly events: readonly ClockEvent[];
   /** The period has older ones, too. */
   readonly hasMoreEvents: boolean;
 }
 
+/** An empty `node` means all nodes. */
 export const clockPast = route<Window & { node: string }, ClockPast>('clocks/past');

@@ -1,19 +1,35 @@
-/** Clocks: one node's clock now and in the past, its sources, and what happened to it. */
+/** Clocks: all nodes side by side or one alone, now and in the past, their sources, and what happened to them. */
 
 import { stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, signed, span, time } from '../format.js';
 import { h, theirs, type Child, type Tag } from '../html.js';
 import { translated, type Language } from '../language.js';
-import { badge, card, choices, empty, figures, heading, link, note, table, type Column } from '../parts.js';
-import { Past, withGaps } from '../past.js';
-import type { Plot } from '../plot.js';
+import { badge, card, choices, empty, heading, link, note, table, type Column } from '../parts.js';
+import { Past, withGaps, type LabelledPlot } from '../past.js';
 import type { Visit } from '../visit.js';
-import { clockPast, clocks, type ClockEvent, type ClockPast, type Clocks, type Source } from './api.js';
+import {
+  clockPast,
+  clocks,
+  type ClockEvent,
+  type ClockPast,
+  type ClockPoint,
+  type Clocks,
+  type Source,
+} from './api.js';
+import { anomalies, detailText, eventText, transitionReasons } from './events.js';
 import { words } from './words.js';
 
 export function open(visit: Visit): void {
-  let node = visit.params['node'];
-  let past: Past<ClockPast> | null = null;
+  let node = visit.params['node'] ?? '';
+  const past: Past<ClockPast> | null =
+    visit.session.role === 'subscriber'
+      ? null
+      : new Past(
+          visit,
+          () => ({ node }),
+          (window) => visit.ask(clockPast, { ...window, node }),
+          () => live.redraw(),
+        );
   const choose = (chosen: string): void => {
     node = chosen;
     visit.remember({ node });
@@ -22,24 +38,13 @@ export function open(visit: Visit): void {
   };
   const load = async (): Promise<Clocks> => {
     const answer = await visit.ask(clocks, {});
-    node ??= answer.nodes.find(({ clock }) => clock !== null)?.name;
-    if (visit.session.role !== 'subscriber')
-      past ??= new Past(
-        visit,
-        () => ({ node: node ?? '' }),
-        (window) => visit.ask(clockPast, { ...window, node: node ?? '' }),
-        () => live.redraw(),
-      );
     past?.follow();
     return answer;
   };
-  const live = visit.live(
-    load,
-    (answer) => clocksView(answer, node ?? '', past, choose, visit.language),
-    2_000,
-  );
+  const live = visit.live(load, (answer) => clocksView(answer, node, past, choose, visit.language), 2_000);
 }
 
+/** @param node empty: all */
 export function clocksView(
   { nodes, limits }: Clocks,
   node: string,
@@ -48,8 +53,8 @@ export function clocksView(
   language: Language,
 ): Child {
   const say = words[language];
-  const clock = nodes.find(({ name }) => name === node)?.clock ?? null;
-  const options = nodes.map(({ name }) => [name, theirs(name)] as const);
+  const shown = nodes.filter(({ name }) => node === '' || name === node);
+  const options = [['', say.all] as const, ...nodes.map(({ name }) => [name, theirs(name)] as const)];
   const keys = [
     ['accent', 'band', say.served],
     ['muted', 'line', say.samples],
@@ -57,31 +62,62 @@ export function clocksView(
     ['warn', 'dashes', say.alarm],
     ['bad', 'dashes', say.stop],
   ] as const;
-  const limit = (name: string, ns: number) => ({ name, value: `±${length(ns)}` });
-  return [
-    heading(say.title, say.lead, choices(say.node, options, node, choose)),
-    figures([
-      {
-        name: say.state,
-        value: clock === null ? badge('bad', say.silent) : stateBadge(clock.state, language),
+  const plots = ({ clocks: all, events }: ClockPast): readonly LabelledPlot[] =>
+    all.map(({ node: name, points }) => ({
+      label: `${say.past}: ${name}`,
+      title: theirs(name),
+      plot: {
+        ...clockPlot(
+          points,
+          events.filter((event) => event.node === name),
+          limits,
+        ),
+        isCompact: all.length > 1,
       },
-      { name: say.bound, value: clock?.bound == null ? '–' : `±${length(clock.bound)}` },
-      ...(limits === null ? [] : [limit(say.alarm, limits.alarm), limit(say.stop, limits.stop)]),
-    ]),
+    }));
+  const sources = shown.flatMap(
+    ({ name, clock }) => clock?.sources.map((source) => ({ ...source, node: name })) ?? [],
+  );
+  return [
+    heading(say.title, say.lead, choices<string>(say.node, options, node, choose)),
     card(
-      [say.past, clock !== null && h('span', { class: 'aside' }, theirs(clock.sourceName))],
-      past?.view(say.past, keys, (answer) => clockPlot(answer, limits)) ??
-        h('p', {}, link(say.inReports, 'reports')),
+      say.now,
+      nodeTable(shown, language),
+      limits !== null && note(`${say.alarm} ±${length(limits.alarm)} · ${say.stop} ±${length(limits.stop)}`),
     ),
-    clock !== null && card(say.sources, sourceTable(clock.sources, language)),
+    card(say.past, past?.view(keys, plots) ?? h('p', {}, link(say.inReports, 'reports'))),
+    sources.length > 0 && card(say.sources, sourceTable(sources, language)),
     past?.answer != null && card(say.events, eventTable(past.answer, language)),
   ];
 }
 
-export function clockPlot(
-  { points, events }: ClockPast,
+function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
+  const say = words[language];
+  return table<Clocks['nodes'][number]>(
+    say.now,
+    [
+      { title: say.node, cell: ({ name }) => h('strong', {}, theirs(name)) },
+      {
+        title: say.state,
+        cell: ({ clock }) => (clock === null ? badge('bad', say.silent) : stateBadge(clock.state, language)),
+      },
+      { title: say.roles.reference, cell: ({ clock }) => clock !== null && theirs(clock.sourceName) },
+      {
+        title: say.bound,
+        number: true,
+        cell: ({ clock }) => (clock?.bound == null ? '–' : `±${length(clock.bound)}`),
+      },
+    ],
+    nodes,
+    ({ name }) => name,
+  );
+}
+
+function clockPlot(
+  points: readonly ClockPoint[],
+  events: readonly ClockEvent[],
   limits: ClockLimits | null,
-): Omit<Plot, 'period' | 'onZoom'> {
+): LabelledPlot['plot'] {
   const all = withGaps(points);
   const [lowest, highest] = [
     all.map(({ point }) => point?.lowest ?? null),
@@ -115,7 +151,9 @@ export function clockPlot(
   };
 }
 
-function sourceTable(sources: readonly Source[], language: Language): Tag {
+type NodeSource = Source & { readonly node: string };
+
+function sourceTable(sources: readonly NodeSource[], language: Language): Tag {
   const say = words[language];
   const named = ({ name, way }: Source): Child => [
     theirs(name),
@@ -130,9 +168,10 @@ function sourceTable(sources: readonly Source[], language: Language): Tag {
       cell: ({ way }) => way && (way.used === 0 ? badge('warn', say.usedOf(0)) : say.usedOf(way.used)),
     },
   ];
-  return table<Source>(
+  return table<NodeSource>(
     say.sources,
     [
+      { title: say.node, cell: ({ node }) => theirs(node) },
       { title: say.source, cell: named },
       { title: say.role, cell: ({ role }) => translated(say.roles, role) },
       {
@@ -144,22 +183,28 @@ function sourceTable(sources: readonly Source[], language: Language): Tag {
       ...(sources.some(({ way }) => way !== null) ? ofWay : []),
     ],
     sources,
-    ({ name }) => name,
+    ({ node, name }) => `${node} ${name}`,
   );
 }
 
 const eventTones = { anomaly: 'warn', recovery: 'good', started: 'quiet' } as const;
 
-function eventTable({ events, hasMoreEvents }: ClockPast, language: Language): Child {
+export function eventTable({ events, hasMoreEvents }: ClockPast, language: Language): Child {
   const say = words[language];
   const what = (event: ClockEvent): Tag =>
     event.kind === 'transition'
       ? stateBadge(event.to, language)
       : badge(eventTones[event.kind], say[event.kind]);
+  const why = (event: ClockEvent): Child =>
+    event.kind !== 'started' && [
+      theirs(eventText(event.kind === 'transition' ? transitionReasons : anomalies, event.code, language)),
+      event.detail !== '' && h('div', { class: 'muted', lang: 'en' }, theirs(detailText(event.detail))),
+    ];
   const shown: readonly Column<ClockEvent>[] = [
     { title: say.time, cell: ({ label }) => time(label) },
+    { title: say.node, cell: ({ node }) => h('span', { class: 'time' }, theirs(node)) },
     { title: say.event, cell: what },
-    { title: say.detail, cell: (event) => 'says' in event && h('span', { lang: 'en' }, theirs(event.says)) },
+    { title: say.detail, cell: why },
     { title: say.record, number: true, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },
   ];
   return [

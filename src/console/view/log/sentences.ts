@@ -1,5 +1,7 @@
 /** A record in sentences. */
 
+import { stateText } from '../clock-state.js';
+import { anomalies, detailText, eventText, transitionReasons } from '../clocks/events.js';
 import { length, signed, time } from '../format.js';
 import { theirs, type Child } from '../html.js';
 import { translated, type Language } from '../language.js';
@@ -42,16 +44,26 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
       signed(Number(fields['offset'])),
       length(Number(fields['uncertainty'])),
     );
+  const detail = (fields['detail'] ?? '') !== '' && say.closer(theirs(detailText(fields['detail'] ?? '')));
   if (type === 'clockAnomaly')
-    return say.noted(theirs(node), theirs(fields['detail'] ?? ''), code(fields['code'] ?? ''));
+    return spaced(
+      [theirs(eventText(anomalies, fields['code'] ?? '', language)), say.atNode(theirs(node)), detail],
+      language,
+    );
+  if (type === 'clockTransition') {
+    const state = (name: string): Child => theirs(stateText(name, language).toLowerCase());
+    const why =
+      fields['reason'] !== undefined && theirs(eventText(transitionReasons, fields['reason'], language));
+    return spaced([say.moved(theirs(node), state(from), state(to)), why, detail], language);
+  }
   const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
-  const isOfNode = type !== 'clockTransition' && /^(node|clock|leapCheck|backup|diverged)/.test(type);
+  const isOfNode = /^(node|clock|leapCheck|backup|diverged)/.test(type);
   const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
   const command = fields['command'] ?? fields['statement.command'];
   const reason = fields['reason'] ?? fields['statement.body.reason'] ?? '';
   return spaced(
     [
-      type === 'clockTransition' ? say.moved(theirs(node), code(from), code(to)) : general,
+      general,
       isOfNode && signer === undefined && say.atNode(theirs(node)),
       device !== null && say.about(device),
       device === null && identity !== undefined && say.ofIdentity(theirs(identity)),

@@ -1,6 +1,7 @@
 import { route, type Nothing } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { DeviceState } from '../devices.js';
+import type { TroubledState } from '../devices.js';
+import type { Matter } from '../matters.js';
 
 export interface Member {
   readonly name: string;
@@ -15,7 +16,11 @@ export interface Link {
   readonly state: 'up' | 'down' | 'unknown';
 }
 
-export type TroubledState = Extract<DeviceState, 'failed' | 'expired' | 'stopped'>;
+export interface NodeSaying {
+  readonly node: string;
+  /** In the node's own words, which include the remedy. */
+  readonly says: string;
+}
 
 /** Something that needs a person. */
 export type Concern =
@@ -23,10 +28,21 @@ export type Concern =
   | { readonly kind: 'silent' | 'notAsked'; readonly node: string }
   | { readonly kind: 'cut'; readonly between: Link['between'] }
   | { readonly kind: 'fragile'; readonly sites: readonly string[] }
-  | { readonly kind: 'clock'; readonly node: string; readonly state: string }
-  | { readonly kind: 'uncertain'; readonly node: string }
-  /** In the node's own words, which include the remedy. */
-  | { readonly kind: 'impaired' | 'warning'; readonly node: string; readonly says: string }
+  | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
+  | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
+  /** Nodes that say the same, apart from names and numbers. */
+  | { readonly kind: 'impaired' | 'warning'; readonly sayings: readonly NodeSaying[] }
+  /** Within the last day. `last` is the time of the newest, and `jumpNs` the largest difference that a record names. */
+  | {
+      readonly kind: 'disrupted';
+      readonly nodes: readonly string[];
+      readonly last: string;
+      readonly jumpNs: number | null;
+    }
+  | { readonly kind: 'matter'; readonly matter: Matter }
+  | { readonly kind: 'incidents' | 'doubts'; readonly count: number; readonly newest: readonly Matter[] }
+  /** What the node could not tell. */
+  | { readonly kind: 'untold'; readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' }
   | {
       readonly kind: 'devices';
       readonly state: TroubledState;
@@ -36,9 +52,19 @@ export type Concern =
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };
 
-/** The last two are for subscribers, who see their own devices and not the cluster. */
+/** Those with `own` are for subscribers, who see their own devices and not the cluster. */
 export type Verdict =
-  'noMajority' | 'noTime' | 'interrupted' | 'fragile' | 'attention' | 'well' | 'ownAttention' | 'ownWell';
+  | 'noMajority'
+  | 'noTime'
+  | 'interrupted'
+  | 'fragile'
+  | 'attention'
+  | 'doubts'
+  | 'well'
+  | 'ownAttention'
+  | 'ownDoubts'
+  | 'ownUnknown'
+  | 'ownWell';
 
 export interface Overview {
   /** Null while the cluster has never known the time. */
@@ -54,6 +80,8 @@ export interface Overview {
   readonly records: number;
   /** The gravest first. */
   readonly concerns: readonly Concern[];
+  /** For a subscriber, what is planned or over; the newest first. */
+  readonly otherMatters: readonly Matter[];
 }
 
 export const overview = route<Nothing, Overview>('overview');

@@ -1,13 +1,15 @@
 /** Overview: is all well, and if not, who has to do what. */
 
 import { stateBadge, stateText, type ClockLimits } from '../clock-state.js';
+import { deviceAdvice, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
 import { h, theirs, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
+import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
 import { badge, banner, card, columns, figures, heading, link, type Tone } from '../parts.js';
 import { legend } from '../plot.js';
 import type { Visit } from '../visit.js';
-import { overview, type Concern, type Member, type Overview, type Verdict } from './api.js';
+import { overview, type Concern, type Member, type NodeSaying, type Overview, type Verdict } from './api.js';
 import { siteMap } from './site-map.js';
 import { words } from './words.js';
 
@@ -24,6 +26,9 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   ownWell: 'good',
   attention: 'warn',
   ownAttention: 'warn',
+  doubts: 'warn',
+  ownDoubts: 'warn',
+  ownUnknown: 'quiet',
   fragile: 'warn',
   interrupted: 'warn',
   noTime: 'bad',
@@ -32,7 +37,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = words[language];
-  const { verdict, members, links, devices, concerns } = shown;
+  const { verdict, members, links, devices, concerns, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const item = (concern: Concern): Tag => concernItem(concern, language, links === null);
@@ -45,7 +50,9 @@ export function overviewView(shown: Overview, language: Language): Child {
       { name: say.worst, value: bounds.length === 0 ? '–' : `±${length(Math.max(...bounds))}` },
       { name: say.records, value: count(shown.records) },
     ]),
-    concerns.length > 0 && card(say.concerns, h('ul', { class: 'items' }, concerns.map(item))),
+    concerns.length > 0 &&
+      card(links === null ? say.ownConcerns : say.concerns, h('ul', { class: 'items' }, concerns.map(item))),
+    otherMatters.length > 0 && card(say.otherMatters, matterList(otherMatters, language)),
     columns(
       links !== null && card(say.sites, siteMap(members, links, shown.leader, language)),
       card(
@@ -69,27 +76,71 @@ export function overviewView(shown: Overview, language: Language): Child {
 const listed = (items: readonly Child[], comma: string): Child =>
   items.map((item, i) => [i > 0 && comma, item]);
 
+/** Of a subscriber's matters that are planned or over, so many are shown without a click. */
+const FIRST_MATTERS = 5;
+
+function matterList(matters: readonly Matter[], language: Language): Child {
+  const list = (some: readonly Matter[]): Tag =>
+    h(
+      'ul',
+      { class: 'items' },
+      some.map((matter) => matterItem(matter, language)),
+    );
+  const rest = matters.slice(FIRST_MATTERS);
+  return [
+    list(matters.slice(0, FIRST_MATTERS)),
+    rest.length > 0 && h('details', {}, h('summary', {}, words[language].earlier(rest.length)), list(rest)),
+  ];
+}
+
 function concernItem(concern: Concern, language: Language, isOfSubscriber: boolean): Tag {
-  const [what, remedy] = concernText(concern, language);
+  const [what, remedy] = concernText(concern, language, isOfSubscriber);
   const isGrave =
     ['noLeader', 'silent', 'impaired'].includes(concern.kind) ||
-    ('state' in concern && concern.state === 'failed');
+    (concern.kind === 'devices' && deviceTones[concern.state] === 'bad');
   return h(
     'li',
     { class: 'concern' },
     badge(isGrave ? 'bad' : 'warn', h('strong', {}, what)),
-    h('p', {}, isOfSubscriber && concern.kind === 'silent' ? words[language].silentToYou : remedy),
+    'newest' in concern &&
+      concern.newest.map((matter) =>
+        h('p', {}, h('b', {}, matterTitle(matter, language)), h('br'), matterFacts(matter, language)),
+      ),
+    h('p', {}, remedy),
+    'sayings' in concern && otherSayings(concern.sayings, language),
   );
 }
 
-function concernText(concern: Concern, language: Language): readonly [what: Child, remedy: Child] {
+const inEnglish = (says: string): Tag => h('span', { lang: 'en' }, theirs(says));
+
+/** The first is shown. The others are there if their numbers differ. */
+const otherSayings = ([first, ...others]: readonly NodeSaying[], language: Language): Child =>
+  others.some(({ says }) => says !== first?.says) &&
+  h(
+    'details',
+    {},
+    h('summary', {}, words[language].otherNodes),
+    others.map(({ node, says }) => h('div', {}, theirs(node), words[language].colon, inEnglish(says))),
+  );
+
+function concernText(
+  concern: Concern,
+  language: Language,
+  isOfSubscriber: boolean,
+): readonly [what: Child, remedy: Child] {
   const say = words[language];
-  const clockOf = (node: string): Tag => link(theirs(node), 'clocks', { node });
+  const clocksOf = (nodes: readonly string[]): Child =>
+    listed(
+      nodes.map((node) => link(theirs(node), 'clocks', { node })),
+      say.comma,
+    );
   switch (concern.kind) {
     case 'noLeader':
       return say.noLeader;
-    case 'silent':
-      return say.silentNode(theirs(concern.node));
+    case 'silent': {
+      const [what, remedy] = say.silentNode(theirs(concern.node));
+      return [what, isOfSubscriber ? say.silentToYou : remedy];
+    }
     case 'notAsked':
       return say.notAsked(theirs(concern.node));
     case 'cut':
@@ -97,28 +148,48 @@ function concernText(concern: Concern, language: Language): readonly [what: Chil
     case 'fragile':
       return say.fragile(listed(concern.sites.map(theirs), say.comma));
     case 'clock': {
-      const [what, remedy] = say.clock(clockOf(concern.node), stateText(concern.state, language));
+      const [what, remedy] = say.clock(clocksOf(concern.nodes), stateText(concern.state, language));
       return [what, concern.state === 'quarantined' ? say.quarantined : remedy];
     }
     case 'uncertain':
-      return say.uncertain(clockOf(concern.node));
+      return say.uncertain(clocksOf(concern.nodes));
+    case 'disrupted':
+      return say.disrupted(
+        clocksOf(concern.nodes),
+        concern.jumpNs === null ? null : length(concern.jumpNs),
+        time(concern.last),
+      );
     case 'impaired':
-    case 'warning':
-      return [say[concern.kind](theirs(concern.node)), h('span', { lang: 'en' }, theirs(concern.says))];
+    case 'warning': {
+      const nodes = [...new Set(concern.sayings.map(({ node }) => node))];
+      return [
+        say[concern.kind](listed(nodes.map(theirs), say.comma)),
+        inEnglish(concern.sayings[0]?.says ?? ''),
+      ];
+    }
     case 'devices': {
       const { state, first } = concern;
-      const [what, remedy] = say[state](concern.count);
       const names = first.map(({ id, name }) => link(theirs(name), 'tsas', { device: id }));
       const more =
         concern.count > first.length && link(say.more(concern.count - first.length), 'tsas', { state });
-      return [[what, say.colon, listed(names, say.comma), more], remedy];
+      return [
+        [say.devices[state](concern.count), say.colon, listed(names, say.comma), more],
+        deviceAdvice(state, language, isOfSubscriber),
+      ];
     }
     case 'interrupted':
       return say.interrupted(theirs(concern.reason));
-    case 'orders': {
-      const [what, remedy] = say.orders(concern.count);
+    case 'orders':
+    case 'incidents': {
+      const [what, remedy] = say[concern.kind](concern.count);
       return [link(what, 'register'), remedy];
     }
+    case 'doubts':
+      return say.doubts(concern.count);
+    case 'matter':
+      return [matterTitle(concern.matter, language), matterFacts(concern.matter, language)];
+    case 'untold':
+      return say.untold[concern.what];
   }
 }
 

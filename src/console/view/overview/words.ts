@@ -13,12 +13,15 @@ export const words = inBoth({
     verdicts: {
       well: 'All is well: the service runs, and survives the loss of any one site.',
       attention: 'The service runs, and something needs a person.',
+      doubts: 'The service runs, but some earlier certificates are in doubt.',
       fragile: 'The service runs, but one more loss stops it.',
       interrupted: 'The service is interrupted by order.',
       noTime: 'No certificates: no node that answers can vouch for the time.',
       noMajority: 'No certificates: the nodes that answer have no leader.',
       ownWell: 'All is well: nothing about your TSAs needs you.',
-      ownAttention: 'Something about your TSAs needs you.',
+      ownAttention: 'Something concerns your TSAs: see below.',
+      ownDoubts: 'Some of your certificates are in doubt.',
+      ownUnknown: 'It cannot be told now whether all is well.',
     },
     issuing: 'TSAs that may issue',
     answering: 'Nodes that answer',
@@ -34,6 +37,10 @@ export const words = inBoth({
     stop: (limit: string) => `stops measuring at ${limit}`,
     scale: 'uncertainty (logarithmic)',
     concerns: 'What needs a person',
+    ownConcerns: 'What concerns you now',
+    otherMatters: 'Planned, or over within the last 400 days',
+    earlier: (count: number) => `${count} earlier`,
+    otherNodes: 'What the other nodes say',
     more: (count: number) => ` and ${count} more`,
     comma: ', ',
     colon: ': ',
@@ -58,29 +65,74 @@ export const words = inBoth({
       ['Losing any of these sites stops the service: ', sites],
       'Put off maintenance there. Bring back what is down, or add a member at another site.',
     ],
-    clock: (node: Child, state: string): Said => [
-      ['The clock of ', node, ': ', state.toLowerCase()],
-      'Its sources and events say why. It recovers by itself once its reference answers and agrees.',
+    clock: (nodes: Child, state: string): Said => [
+      ['Clock ', state.toLowerCase(), ': ', nodes],
+      'The sources and events say why. A clock recovers by itself once its reference answers and agrees.',
     ],
     quarantined: ['Find out why its reference was doubted, then: ', code('taactl clock release')] as Child,
-    uncertain: (node: Child): Said => [
-      ['The clock of ', node, ' is beyond the alarm limit'],
-      'Check the delay to its reference.',
+    uncertain: (nodes: Child): Said => [
+      ['Clock uncertainty beyond the alarm limit: ', nodes],
+      'Check the delay to the reference.',
     ],
-    impaired: (node: Child): Child => [node, ' cannot do all of its work'],
-    warning: (node: Child): Child => [node, ' warns'],
-    failed: (count: number): Said => [
-      `${tsas(count)} failed the audit`,
-      'Its owner sets the clock right; the next audit that passes permits issuing again.',
+    disrupted: (nodes: Child, jump: string | null, last: Child): Said => [
+      [
+        jump === null ? 'Clocks were disrupted' : `Clocks jumped by about ${jump}`,
+        ' within the last day: ',
+        nodes,
+      ],
+      [
+        'The last time was ',
+        last,
+        '. Find out why, even if they are synchronised again: if all clocks jump together, their reference has moved.',
+      ],
     ],
-    expired: (count: number): Said => [
-      `${tsas(count)} without a running lease`,
-      'See whether it runs and reaches a node, and why its last audits came to nothing.',
+    impaired: (nodes: Child): Child => ['Cannot do all of its work: ', nodes],
+    warning: (nodes: Child): Child => ['Warning from ', nodes],
+    devices: {
+      compromised: (count: number) => `${tsas(count)} with a stolen key and no other`,
+      failed: (count: number) => `${tsas(count)} failed the audit`,
+      held: (count: number) => `${tsas(count)} held after a recovery`,
+      silent: (count: number) => `${tsas(count)} silent`,
+      expired: (count: number) => `${tsas(count)} without a running lease`,
+      stopped: (count: number) => `${tsas(count)} stopped`,
+      suspended: (count: number) => `${tsas(count)} with a suspended key and no other`,
+      outdated: (count: number) => `${tsas(count)} whose lease is not known`,
+    },
+    incidents: (count: number): Said => [
+      count === 1 ? 'One incident is open' : `${count} incidents are open`,
+      [
+        'Record what was done, and close each when it is over: ',
+        code('taactl register list --kind incident'),
+      ],
     ],
-    stopped: (count: number): Said => [
-      `${tsas(count)} stopped`,
-      'An administrator of the TAA lifts the stop once its reason is gone.',
+    doubts: (count: number): Said => [
+      count === 1
+        ? 'One doubt about certificates is in force'
+        : `${count} doubts about certificates are in force`,
+      ['A doubt stays until it is withdrawn. All of them: ', code('taactl doubt list')],
     ],
+    untold: {
+      own: [
+        'Restrictions, doubts and incidents cannot be listed now',
+        'The node is still preparing its index, or runs an older program. Your notices tell what has happened.',
+      ] as Said,
+      incidents: [
+        'Open incidents cannot be listed now',
+        'The node is catching up, or runs an older program.',
+      ] as Said,
+      disruptions: [
+        'Recent disruptions of the clocks cannot be listed now',
+        'The node is still preparing its index of the log.',
+      ] as Said,
+      notKept: [
+        'It is not known whether certificates are in doubt',
+        ['The cluster keeps doubts from state machine version 7 on: ', code('taactl node raise-version 7')],
+      ] as Said,
+      notEntered: [
+        'Doubts from before state machine version 7 are not known yet',
+        ['Enter them from the log: ', code('taactl doubt enter')],
+      ] as Said,
+    },
     interrupted: (reason: Child): Said => [
       ['Service is interrupted: ', reason],
       [code('taactl service list'), ' says for whom, and until when.'],
@@ -96,12 +148,15 @@ export const words = inBoth({
     verdicts: {
       well: 'すべて正常です。どの拠点を 1 つ失っても、サービスは続きます。',
       attention: 'サービスは稼働中ですが、対応が必要な項目があります。',
+      doubts: 'サービスは稼働中ですが、過去の証明書の一部に疑義があります。',
       fragile: 'サービスは稼働中ですが、あと 1 拠点を失うと停止します。',
       interrupted: '指示により、サービスを休止しています。',
       noTime: '証明書を発行できません。時刻を保証できるノードが応答していません。',
       noMajority: '証明書を発行できません。応答したノードにはリーダーがいません。',
       ownWell: 'すべて正常です。お客様の TSA に必要な対応はありません。',
-      ownAttention: 'お客様の TSA について、対応が必要な項目があります。',
+      ownAttention: 'お客様の TSA について、ご確認いただきたい事項があります。',
+      ownDoubts: 'お客様の証明書の一部に疑義があります。',
+      ownUnknown: '現在、問題がないかどうかを確認できません。',
     },
     issuing: '発行できる TSA',
     answering: '応答しているノード',
@@ -117,6 +172,10 @@ export const words = inBoth({
     stop: (limit) => `測定停止 ${limit}`,
     scale: '不確かさ（対数目盛）',
     concerns: '対応が必要な項目',
+    ownConcerns: 'ご確認いただきたい事項',
+    otherMatters: '今後の予定と、過去 400 日間に終了した事項',
+    earlier: (count) => `以前の ${count} 件`,
+    otherNodes: 'ほかのノードの内容',
     more: (count) => ` ほか ${count} 台`,
     comma: '、',
     colon: '：',
@@ -152,18 +211,56 @@ export const words = inBoth({
     ],
     impaired: (node) => [node, ' の機能が一部停止しています'],
     warning: (node) => [node, ' からの警告'],
-    failed: (count) => [
-      `${count} 台の TSA が監査で不合格です`,
-      '所有者が時計を合わせてください。次の監査に合格すると、再び発行できます。',
+    disrupted: (nodes, jump, last) => [
+      [
+        jump === null
+          ? '過去 1 日以内に時計の乱れを検出しました：'
+          : `過去 1 日以内に時刻が約 ${jump} 跳びました：`,
+        nodes,
+      ],
+      [
+        '最後の発生は ',
+        last,
+        ' です。再び同期していても原因を調べてください。すべての時計が同時に跳んだ場合は、基準時刻源がずれています。',
+      ],
     ],
-    expired: (count) => [
-      `${count} 台の TSA のリースが切れています`,
-      'TSA が稼働しノードに接続できているか、直近の監査の結果とあわせて確認してください。',
+    devices: {
+      compromised: (count) => `${count} 台の TSA は、すべての鍵が危殆化しています`,
+      failed: (count) => `${count} 台の TSA が監査で不合格です`,
+      held: (count) => `${count} 台の TSA が復旧後の保留中です`,
+      silent: (count) => `${count} 台の TSA の監査が途絶えています`,
+      expired: (count) => `${count} 台の TSA のリースが切れています`,
+      stopped: (count) => `${count} 台の TSA が停止中です`,
+      suspended: (count) => `${count} 台の TSA は、鍵が一時停止されています`,
+      outdated: (count) => `${count} 台の TSA のリースを確認できません`,
+    },
+    incidents: (count) => [
+      `${count} 件の障害が未完了です`,
+      ['対応を記録し、終息したものは完了にしてください：', code('taactl register list --kind incident')],
     ],
-    stopped: (count) => [
-      `${count} 台の TSA が停止中です`,
-      '停止の理由がなくなったら、TAA の管理者が解除します。',
+    doubts: (count) => [
+      `証明書に ${count} 件の疑義があります`,
+      ['疑義は、取り下げられるまで残ります。一覧：', code('taactl doubt list')],
     ],
+    untold: {
+      own: [
+        '制限、疑義、障害の一覧を現在取得できません',
+        'ノードが索引を準備中か、古いプログラムで動いています。起きたことは通知で確認できます。',
+      ],
+      incidents: [
+        '未完了の障害を現在取得できません',
+        'ノードがログに追いついていないか、古いプログラムで動いています。',
+      ],
+      disruptions: ['最近の時計の乱れを現在取得できません', 'ノードがログの索引を準備しています。'],
+      notKept: [
+        '証明書に疑義があるかを確認できません',
+        ['疑義は、状態機械の版 7 から管理されます：', code('taactl node raise-version 7')],
+      ],
+      notEntered: [
+        '状態機械の版 7 より前の疑義が未登録です',
+        ['ログから登録してください：', code('taactl doubt enter')],
+      ],
+    },
     interrupted: (reason) => [
       ['サービスを休止しています：', reason],
       ['対象と期間は ', code('taactl service list'), ' で確認できます。'],

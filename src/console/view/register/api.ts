@@ -2,6 +2,7 @@
 
 import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
 import type { InBoth } from '../language.js';
+import type { Matter } from '../matters.js';
 
 export interface Waiting {
   readonly order: number;
@@ -33,6 +34,8 @@ export interface Entry {
   readonly number: number;
   readonly kind: InBoth<string>;
   readonly title: string;
+  /** For an incident: its cause, whom it concerns, and since when. */
+  readonly incident: (Matter & { readonly stage: string }) | null;
   readonly standing: (typeof standings)[number];
   readonly lacks: readonly string[];
   readonly responsible: string;
@@ -71,7 +74,10 @@ export interface Criteria {
 
 export const waitingOrders = route<Nothing, readonly Waiting[]>('register/waiting');
 export const seenOrder = route<{ readonly order: number }, Seen>('register/order');
-export const openEntries = route<Nothing, readonly Entry[]>('register/entries');
+export const openEntries = route<
+  Nothing,
+  { readonly entries: readonly Entry[]; readonly laboratory: boolean }
+>('register/entries');
 export const criteria = route<Nothing, Criteria>('register/criteria');
 export const documentFile = fileRoute<{ readonly hash: string; readonly name: string }>('register/document');
 

@@ -2,7 +2,8 @@
 
 import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
-import { translated } from '../language.js';
+import { translated, type Language } from '../language.js';
+import { matterFacts } from '../matters.js';
 import {
   badge,
   banner,
@@ -50,22 +51,32 @@ const tones = {
 
 const whyOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
+export function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
   const { language } = visit;
-  const { columns, standings, lacks } = words[language];
+  const { columns, standings, lacks, stages } = words[language];
   return table<Entry>(
     label,
     [
       { title: columns.number, cell: ({ number, changed }) => link(number, 'log', { leaf: changed }) },
       {
         title: columns.title,
-        cell: ({ title, kind }) =>
-          title === '' ? kind[language] : [theirs(title), h('div', { class: 'muted' }, kind[language])],
+        cell: ({ title, kind, incident }) =>
+          incident !== null
+            ? [
+                theirs(incident.title[language]),
+                h('div', { class: 'muted' }, matterFacts(incident, language)),
+              ]
+            : title === ''
+              ? kind[language]
+              : [theirs(title), h('div', { class: 'muted' }, kind[language])],
       },
       {
         title: columns.standing,
         cell: (entry) => [
-          badge(tones[entry.standing], standings[entry.standing]),
+          // An open incident needs a person even if no field of it is missing.
+          entry.incident !== null && tones[entry.standing] !== 'bad'
+            ? badge('warn', translated(stages, entry.incident.stage))
+            : badge(tones[entry.standing], standings[entry.standing]),
           entry.lacks.map((lack) => h('div', { class: 'muted' }, translated(lacks, lack))),
         ],
       },
@@ -96,6 +107,14 @@ function summary({ language }: Visit, waiting: number, due: number, judged: Crit
     figure(say.red, rows?.filter(({ colour }) => colour === 'red').length, 'bad'),
     figure(say.amber, rows?.filter(({ colour }) => colour === 'amber').length, 'warn'),
   ]);
+}
+
+/** Most criteria ask for papers, so every new cluster begins red. That is no fault, and a newcomer is told so. */
+export function whyRed({ tasks }: Criteria, laboratory: boolean, language: Language): Child {
+  const say = words[language].whyRed;
+  const papers = tasks.filter(({ isPaper }) => isPaper).length;
+  if (laboratory) return banner('quiet', say.laboratory, h('p', {}, say.laboratoryWhy));
+  return papers > 1 && banner('quiet', say.papers(papers), h('p', {}, say.papersWhy));
 }
 
 /** An order is looked at once, and again after another one has gone, which may have changed what it would change. */
@@ -129,9 +148,14 @@ export function open(visit: Visit): void {
     live.redraw();
   };
   const load = async () => {
-    const [orders, entries] = await Promise.all([loadOrders(), visit.ask(openEntries, {})]);
+    const [orders, { entries, laboratory }] = await Promise.all([loadOrders(), visit.ask(openEntries, {})]);
     if (Date.now() >= judgeAt) void judge();
-    return { orders, entries, due: entries.filter(({ standing }) => standing !== 'complete') };
+    return {
+      orders,
+      entries,
+      laboratory,
+      due: entries.filter(({ standing, incident }) => standing !== 'complete' || incident !== null),
+    };
   };
   const ofCriteria = (draw: typeof tasksCard): Child => {
     if (judged === null) return note(say.judging);
@@ -145,7 +169,7 @@ export function open(visit: Visit): void {
   };
   const live = visit.live(
     load,
-    ({ orders, entries, due }) => [
+    ({ orders, entries, laboratory, due }) => [
       heading(
         say.title,
         null,
@@ -157,6 +181,7 @@ export function open(visit: Visit): void {
         ),
       ),
       summary(visit, orders.length, due.length, judged),
+      typeof judged === 'object' && judged !== null && whyRed(judged, laboratory, language),
       view === 'todo' && [
         approvalsCard(visit, orders, () => live.refresh()),
         card(

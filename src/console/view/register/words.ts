@@ -60,6 +60,15 @@ export const words = inBoth({
       soon: 'due soon',
       complete: 'complete',
     },
+    stages: { reported: 'open: reported', contained: 'open: contained', resolved: 'open: resolved' },
+    whyRed: {
+      laboratory: 'Red is expected in a laboratory',
+      laboratoryWhy:
+        'The criteria are those for the accreditation of a real TAA. They ask for traceability to UTC(NICT), staff, drills and papers such as a business continuity plan. A laboratory has a simulated reference and none of these, so red does not mean that anything is broken.',
+      papers: (count: number) => `${count} papers are not in the register yet`,
+      papersWhy:
+        'Most criteria ask for a paper, such as a business continuity plan, and stay red until it is entered. Every new cluster begins so.',
+    },
     lacks: {
       documents: 'no document',
       responsible: 'nobody responsible',
@@ -124,6 +133,19 @@ export const words = inBoth({
       incomplete: '不備あり',
       soon: '期限間近',
       complete: '問題なし',
+    },
+    stages: {
+      reported: '未完了（報告済み）',
+      contained: '未完了（応急対応済み）',
+      resolved: '未完了（解決済み）',
+    },
+    whyRed: {
+      laboratory: '実験環境では、赤が多いのが正常です',
+      laboratoryWhy:
+        'これは実際の TAA を認定するための基準で、UTC(NICT) へのトレーサビリティ、要員、訓練、事業継続計画などの書類を求めます。実験環境の基準時刻は模擬であり、これらもないため赤になります。故障ではありません。',
+      papers: (count) => `${count} 件の書類が、まだ台帳にありません`,
+      papersWhy:
+        '多くの基準は事業継続計画などの書類を求め、台帳に記載されるまで赤のままです。新しいクラスタは必ずこの状態から始まります。',
     },
     lacks: { documents: '文書なし', responsible: '責任者なし', due: '期限なし', until: '最終日なし' },
     mend: (command) => ['項目の更新や補完には ', command, ' を使います。'],

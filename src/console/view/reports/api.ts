@@ -13,13 +13,18 @@ export interface Report {
 
 export interface Notice {
   readonly notice: number;
+  /** Null if the node is too old to tell, or the cluster had no time yet. */
+  readonly time: string | null;
+  /** The device that it is about, if any. */
+  readonly device: { readonly id: string; readonly name: string } | null;
   readonly subject: string;
   readonly text: string;
   /** None: everybody. */
   readonly subscribers: readonly string[];
 }
 
-export const formats = ['pdf', 'html', 'csv'] as const;
+/** `cbor` is the original, from which the others are drawn. `receipt` proves that the cluster made and confirmed the original. */
+export const formats = ['pdf', 'html', 'csv', 'cbor', 'receipt'] as const;
 
 /** Newest first. */
 export const listReports = route<Nothing, readonly Report[]>('reports/list');

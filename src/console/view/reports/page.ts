@@ -1,5 +1,6 @@
 /** What subscribers are given: each monthly report and each notice is one click. */
 
+import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
 import {
   badge,
@@ -21,26 +22,28 @@ import { words } from './words.js';
 /** A year of one subscriber. */
 const FIRST_REPORTS = 12;
 
-function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
+export function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
   const { language } = visit;
   const say = words[language];
   const standing = ({ confirmedBy, disputedBy }: Report): Child => {
     if (confirmedBy !== null) return badge('good', say.confirmed(confirmedBy));
     return disputedBy === null ? badge('quiet', say.unconfirmed) : badge('bad', say.disputed(disputedBy));
   };
-  const files = ({ subscriber, month, number }: Report): Child =>
-    formats.map((format) => {
-      const onClick = (): void => {
-        visit.announce(say.preparing);
-        visit.save(reportFile, { subscriber, month, number, format, language });
-      };
-      const name = format.toUpperCase();
-      return h(
-        'button',
-        { type: 'button', 'aria-label': `${name} ${month} ${subscriber} ${number}`, onClick },
-        name,
-      );
-    });
+  const files = ({ subscriber, month, number, confirmedBy }: Report): Child =>
+    formats
+      .filter((format) => format !== 'receipt' || confirmedBy !== null)
+      .map((format) => {
+        const onClick = (): void => {
+          visit.announce(say.preparing);
+          visit.save(reportFile, { subscriber, month, number, format, language });
+        };
+        const name = format === 'cbor' || format === 'receipt' ? say[format] : format.toUpperCase();
+        return h(
+          'button',
+          { type: 'button', 'aria-label': `${name} ${month} ${subscriber} ${number}`, onClick },
+          name,
+        );
+      });
   const whose: Column<Report> = {
     title: say.columns.subscriber,
     cell: ({ subscriber }) => theirs(subscriber),
@@ -58,19 +61,34 @@ function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boo
   );
 }
 
-function noticeRow(
-  { language }: Visit,
-  { notice, subject, text, subscribers }: Notice,
-  isSubscriber: boolean,
-): Child {
+export function noticeTable({ language }: Visit, notices: readonly Notice[], isSubscriber: boolean): Child {
   const say = words[language];
-  const to = say.to(subscribers.length === 0 ? say.everybody : theirs(subscribers.join(', ')));
-  return h(
-    'details',
-    { key: String(notice), class: 'row' },
-    h('summary', {}, theirs(subject)),
-    h('div', { class: 'letter' }, theirs(text)),
-    !isSubscriber && note(to, ' · ', link(say.record(notice), 'log', { leaf: notice })),
+  const letter = ({ notice, subject, text }: Notice): Child =>
+    h(
+      'details',
+      { class: 'notice' },
+      h('summary', {}, theirs(subject)),
+      h('div', { class: 'letter' }, theirs(text)),
+      !isSubscriber && note(link(say.record(notice), 'log', { leaf: notice })),
+    );
+  return table<Notice>(
+    say.notices,
+    [
+      { title: say.columns.time, cell: (notice) => (notice.time === null ? '–' : time(notice.time)) },
+      { title: say.columns.notice, cell: letter },
+      {
+        title: say.columns.device,
+        cell: ({ device }) =>
+          device === null ? '–' : link(theirs(device.name), 'tsas', { device: device.id }),
+      },
+      {
+        title: say.columns.to,
+        cell: ({ subscribers }) =>
+          subscribers.length === 0 ? say.everybody : theirs(subscribers.join(', ')),
+      },
+    ],
+    notices,
+    ({ notice }) => notice,
   );
 }
 
@@ -113,16 +131,18 @@ export function open(visit: Visit): void {
             ? empty(say.noReports)
             : reportTable(visit, reports.slice(0, most), isSubscriber),
           reports.length > most && button(say.moreReports(reports.length), showAll),
+          reports.length > 0 &&
+            note(
+              say.verify(
+                code(
+                  'taactl report verify SUBSCRIBER MONTH --file ORIGINAL --receipt RECEIPT --genesis GENESIS',
+                ),
+              ),
+            ),
         ),
         card(
           say.notices,
-          notices.length === 0
-            ? empty(say.noNotices)
-            : h(
-                'div',
-                {},
-                notices.map((each) => noticeRow(visit, each, isSubscriber)),
-              ),
+          notices.length === 0 ? empty(say.noNotices) : noticeTable(visit, notices, isSubscriber),
           hasMore && note(say.moreNotices(code('taactl notice list --count 1000'))),
         ),
       ];

@@ -1,7 +1,9 @@
 import { orderRoute, route, type Nothing } from '../api.js';
 import type { Device } from '../devices.js';
 import type { InBoth } from '../language.js';
+import type { Matter } from '../matters.js';
 import type { PastAnswer } from '../past.js';
+import type { Period } from '../plot.js';
 import type { Window } from '../window.js';
 
 export const devices = route<Nothing, readonly Device[]>('tsas');
@@ -9,7 +11,10 @@ export const devices = route<Nothing, readonly Device[]>('tsas');
 /** Lengths are in ns. */
 export interface DeviceDetails extends Device {
   readonly connectedTo: readonly string[];
-  readonly audits: number;
+  /** The number of its last audit. Numbers jump at a recovery, so this is no count. */
+  readonly lastSequence: number;
+  /** After a recovery. Only `taactl recovery release` lifts a hold. */
+  readonly isHeld: boolean;
   readonly limit: number;
   readonly interval: number;
   readonly lease: number;
@@ -40,6 +45,8 @@ export interface Audit {
   readonly node: string;
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'voided' | 'waiting';
   readonly reason: InBoth<string> | null;
+  /** The numbers of the doubts about its certificate. */
+  readonly doubts: readonly number[];
   readonly found: Device['found'];
 }
 
@@ -47,6 +54,10 @@ export interface DevicePast extends PastAnswer {
   readonly points: readonly AuditPoint[];
   /** The newest of the period, newest first. */
   readonly audits: readonly Audit[];
+  /** Those in force that touch the period, or name this device; the newest first. */
+  readonly doubts: readonly (Matter & { readonly period: Period })[];
+  /** False: the cluster does not know all doubts, so a certificate without a mark may be in doubt, too. */
+  readonly areDoubtsKnown: boolean;
 }
 
 export const devicePast = route<Window & { device: string; failed: boolean }, DevicePast>('tsas/past');

@@ -1,9 +1,10 @@
 /** One TSA: how it stands, its history, and the orders about it. */
 
-import { deviceBadge, foundText } from '../devices.js';
+import { deviceAdvice, deviceBadge, deviceTones, deviceWords, foundText, isTroubled } from '../devices.js';
 import { count, length, momentText, signed, span, time } from '../format.js';
 import { address, h, theirs, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
+import { matterFacts, matterTitle } from '../matters.js';
 import {
   badge,
   banner,
@@ -18,6 +19,7 @@ import {
   figures,
   heading,
   link,
+  note,
   table,
   toolbar,
   type Column,
@@ -26,7 +28,7 @@ import { Past, withGaps } from '../past.js';
 import type { Plot } from '../plot.js';
 import type { Visit } from '../visit.js';
 import * as api from './api.js';
-import { certificateText } from './list.js';
+import { auditAgeText, certificateText } from './list.js';
 import { words } from './words.js';
 
 export function openDevice(visit: Visit, device: string): void {
@@ -64,7 +66,8 @@ export function openDevice(visit: Visit, device: string): void {
         null,
         orderButton(visit, details, () => live.refresh()),
       ),
-      standing(details, visit.language),
+      standing(details, visit.language, visit.session.role === 'subscriber'),
+      past.answer !== null && doubtBanners(past.answer.doubts, visit.language),
       historyCard(past, details.limit, visit.language),
       columns(aboutCard(details, visit.language), momentCard(visit, details)),
       past.answer !== null &&
@@ -74,7 +77,8 @@ export function openDevice(visit: Visit, device: string): void {
   );
 }
 
-function orderButton(visit: Visit, { id, name, stop }: api.DeviceDetails, onDone: () => void): Child {
+function orderButton(visit: Visit, { id, name, stop, isHeld }: api.DeviceDetails, onDone: () => void): Child {
+  if (isHeld && stop !== null) return null;
   const say = words[visit.language];
   const [command, route, { action, title, explanation }] =
     stop === null
@@ -90,11 +94,19 @@ function orderButton(visit: Visit, { id, name, stop }: api.DeviceDetails, onDone
   );
 }
 
-function standing(details: api.DeviceDetails, language: Language): Child {
-  const { state, stop, leaseLeftS, found } = details;
+export function standing(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
+  const { state, stop, isHeld, leaseLeftS, found } = details;
   const say = words[language];
   return [
+    isTroubled(state) &&
+      state !== 'stopped' &&
+      banner(
+        deviceTones[state],
+        deviceWords[language][state],
+        h('p', {}, deviceAdvice(state, language, isOfSubscriber)),
+      ),
     stop !== null &&
+      !isHeld &&
       banner(
         'warn',
         say.stoppedFor(theirs(stop.reason)),
@@ -103,6 +115,7 @@ function standing(details: api.DeviceDetails, language: Language): Child {
     figures([
       { name: say.state, value: deviceBadge(state, language) },
       { name: say.found, value: foundText(found) },
+      { name: say.lastAudit, value: auditAgeText(details, language) },
       {
         name: say.certificate,
         value: certificateText(details, language),
@@ -111,6 +124,14 @@ function standing(details: api.DeviceDetails, language: Language): Child {
     ]),
   ];
 }
+
+/** More are drawn in the plot, and marked in the table. */
+const MOST_BANNERS = 3;
+
+const doubtBanners = (doubts: api.DevicePast['doubts'], language: Language): Child =>
+  doubts
+    .slice(0, MOST_BANNERS)
+    .map((doubt) => banner('warn', matterTitle(doubt, language), h('p', {}, matterFacts(doubt, language))));
 
 function historyCard(past: Past<api.DevicePast>, limit: number, language: Language): Tag {
   const say = words[language];
@@ -121,11 +142,21 @@ function historyCard(past: Past<api.DevicePast>, limit: number, language: Langua
     ['accent', 'band', say.found],
     ['bad', 'dot', say.results.failed],
     ['warn', 'dot', say.undecided],
+    ...((past.answer?.doubts.length ?? 0) > 0 ? [['warn', 'band', say.doubtPeriod] as const] : []),
     ['bad', 'dashes', `${say.limit} ±${length(limit)}`],
   ] as const;
   return card(
     [say.history, past.answer !== null && h('span', { class: 'aside' }, totals)],
-    past.view(say.found, keys, (answer) => auditPlot(answer.points, limit)),
+    past.view(keys, (answer) => [
+      {
+        label: say.found,
+        plot: {
+          ...auditPlot(answer.points, limit),
+          shades: answer.doubts.map(({ period }) => ({ ink: 'warn', period })),
+        },
+      },
+    ]),
+    past.answer?.areDoubtsKnown === false && note(say.doubtsUnknown),
   );
 }
 
@@ -165,7 +196,7 @@ function aboutCard(details: api.DeviceDetails, language: Language): Tag {
       [say.connectedTo, theirs(details.connectedTo.join(', ') || '–')],
       [say.interval, span(details.interval / 1e9, language)],
       [say.lease, span(details.lease / 1e9, language)],
-      [say.audits, count(details.audits)],
+      [say.lastSequence, details.lastSequence === 0 ? '–' : String(details.lastSequence)],
     ]),
     h('p', {}, link(say.log, 'log', { device: details.id })),
   );
@@ -193,10 +224,12 @@ const resultTones = {
   waiting: 'quiet',
 } as const;
 
-function auditTable(audits: readonly api.Audit[], device: string, language: Language): Tag {
+export function auditTable(audits: readonly api.Audit[], device: string, language: Language): Tag {
   const say = words[language];
-  const result = ({ result: kind, reason }: api.Audit): Child => [
-    badge(resultTones[kind], say.results[kind]),
+  const result = ({ result: kind, reason, doubts }: api.Audit): Child => [
+    doubts.length === 0
+      ? badge(resultTones[kind], say.results[kind])
+      : [badge('warn', say.inDoubt), h('span', { class: 'aside' }, say.doubtNumbers(doubts.join(', ')))],
     reason !== null && h('span', { class: 'aside' }, reason[language]),
   ];
   const evidence = ({ sequence, moment }: api.Audit): Tag =>

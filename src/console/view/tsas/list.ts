@@ -112,6 +112,9 @@ export function certificateText({ certificate, state }: Device, language: Langua
   return state === 'new' || state === 'unknown' ? '–' : say.notRecent;
 }
 
+export const auditAgeText = ({ auditAgeS }: Device, language: Language): string =>
+  auditAgeS === null ? '–' : words[language].ago(span(auditAgeS, language));
+
 function columnsIn(language: Language): readonly Column<Device>[] {
   const say = words[language];
   return [
@@ -119,6 +122,7 @@ function columnsIn(language: Language): readonly Column<Device>[] {
     { title: say.subscriber, cell: ({ subscriber }) => theirs(subscriber) },
     { title: say.state, cell: ({ state }) => deviceBadge(state, language) },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
+    { title: say.lastAudit, number: true, cell: (device) => auditAgeText(device, language) },
     {
       title: say.certificate,
       number: true,

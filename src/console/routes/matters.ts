@@ -1,0 +1,139 @@
+/** Reads what concerns a subscriber, and the doubts and open incidents of the cluster, for the pages. */
+
+import { viewRecord, type RecordView } from '../../auditor/record-view.js';
+import { concernTitle } from '../../authority/concerns/titles.js';
+import type { Connection } from '../../operator/connection.js';
+import { nameOf } from '../../operator/device-name.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { EVERYBODY } from '../../register/entry.js';
+import type { Doubt } from '../../verify/doubts/doubt.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import type { Concern__Output } from '../../wire/gen/taa/v1/Concern.js';
+import type { InBoth } from '../view/language.js';
+import type { Matter } from '../view/matters.js';
+import { label } from './instants.js';
+
+/** The names of devices by their ids. */
+export type DeviceNames = ReadonlyMap<string, string>;
+
+export const deviceNames = (clients: readonly Client__Output[]): DeviceNames =>
+  new Map(clients.map((client) => [client.device, nameOf(client)]));
+
+export const titleOf = (kind: string, cause: string): InBoth<string> => ({
+  en: concernTitle({ kind, cause }, 'en'),
+  ja: concernTitle({ kind, cause }, 'ja'),
+});
+
+const named = (ids: readonly string[], names: DeviceNames): Matter['devices'] =>
+  ids.filter((id) => id !== '').map((id) => ({ id, name: names.get(id) ?? id }));
+
+const labelOrNull = (tai: bigint | null): string | null => (tai === null || tai === 0n ? null : label(tai));
+
+/** The node lists a concern once for each device. A hold of a hundred devices is shown as one matter. @param now TAI ns */
+export function mattersOfConcerns(
+  concerns: readonly Concern__Output[],
+  names: DeviceNames,
+  now: bigint,
+): readonly Matter[] {
+  const matters = new Map<string, Matter>();
+  for (const concern of concerns) {
+    const { devices, ...rest } = matterOfConcern(concern, names, now);
+    const key = JSON.stringify(rest);
+    matters.set(key, { ...rest, devices: [...(matters.get(key)?.devices ?? []), ...devices] });
+  }
+  return [...matters.values()];
+}
+
+function matterOfConcern(concern: Concern__Output, names: DeviceNames, now: bigint): Matter {
+  const { kind, cause, number, device, node, site, reason, open, withdrawn } = concern;
+  const since = BigInt(concern.sinceTaiNs);
+  return {
+    title: titleOf(kind, cause),
+    number: Number(number) || null,
+    devices: named([device], names),
+    about: [...new Set([node, site])].filter((name) => name !== ''),
+    reason,
+    since: labelOrNull(since),
+    until: labelOrNull(BigInt(concern.untilTaiNs)),
+    status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
+  };
+}
+
+/** For a doubt that is in force. */
+export const matterOfDoubt = (
+  { id, cause, devices, node, since, until }: Doubt,
+  names: DeviceNames,
+): Matter => ({
+  title: titleOf('doubt', cause),
+  number: id,
+  devices: named(devices, names),
+  about: node === null ? [] : [node],
+  reason: '',
+  since: labelOrNull(since),
+  until: label(until),
+  status: 'open',
+});
+
+export interface OpenIncident {
+  readonly number: number;
+  /** Leaf index of the record that opened it. */
+  readonly opened: number;
+  /** Empty unless a person gave it one. */
+  readonly title: string;
+  readonly since: bigint | null;
+  readonly sites: readonly string[];
+  readonly subscribers: readonly string[];
+}
+
+/** An incident that opened by itself has no title: its cause, device and reason are in its record and in the one that caused it. */
+export async function matterOfIncident(
+  connection: Connection,
+  incident: OpenIncident,
+  names: DeviceNames,
+): Promise<Matter> {
+  const { number, opened, title, since, sites, subscribers } = incident;
+  const { cause, device, reason } = await originOf(connection, opened);
+  const general = titleOf('incident', cause);
+  return {
+    title: title === '' ? general : { en: `${general.en}: ${title}`, ja: `${general.ja}：${title}` },
+    number,
+    devices: named([device], names),
+    about: [...sites, ...subscribers.filter((subscriber) => subscriber !== EVERYBODY)],
+    reason,
+    since: labelOrNull(since),
+    until: null,
+    status: 'open',
+  };
+}
+
+type Origin = Readonly<Record<'cause' | 'device' | 'reason', string>>;
+
+/** Records never change, and pages ask every few seconds. */
+const origins = new WeakMap<Connection, Map<number, Origin>>();
+
+async function originOf(connection: Connection, leaf: number): Promise<Origin> {
+  const known = origins.get(connection) ?? new Map<number, Origin>();
+  origins.set(connection, known);
+  const origin = known.get(leaf) ?? (await readOrigin(new LogReader(connection), leaf));
+  known.set(leaf, origin);
+  return origin;
+}
+
+async function readOrigin(log: LogReader, leaf: number): Promise<Origin> {
+  const recordAt = async (index: number): Promise<RecordView | null> => {
+    const [bytes] = await log.page(index, 1);
+    return bytes === undefined ? null : viewRecord(bytes);
+  };
+  const text = (record: RecordView | null, field: string): string => {
+    const value = record?.[field];
+    return typeof value === 'string' ? value : '';
+  };
+  const opening = await recordAt(leaf);
+  const behind = opening?.['type'] === 'incident' ? await recordAt(Number(opening['because'])) : null;
+  return {
+    cause: text(opening, 'cause'),
+    device: text(behind, 'device'),
+    // The reason of a clock's record is a code, and not something that a person wrote.
+    reason: text(behind, 'signer') === '' ? '' : text(behind, 'reason'),
+  };
+}

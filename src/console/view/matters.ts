@@ -1,0 +1,90 @@
+/** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
+
+import { time } from './format.js';
+import { h, theirs, type Child, type Tag } from './html.js';
+import { inBoth, type InBoth, type Language } from './language.js';
+import { badge, link, type Tone } from './parts.js';
+
+/** Nothing here depends on the kind, so a kind that is added to src/authority/concerns appears by itself. */
+export interface Matter {
+  readonly title: InBoth<string>;
+  /** Of an incident or a doubt. */
+  readonly number: number | null;
+  readonly devices: readonly { readonly id: string; readonly name: string }[];
+  /** Nodes, sites and subscribers that it is about. */
+  readonly about: readonly string[];
+  /** As a person wrote it, or empty. */
+  readonly reason: string;
+  /** Null: nobody knows. */
+  readonly since: string | null;
+  /** Null: it has no end yet. */
+  readonly until: string | null;
+  readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
+}
+
+const words = inBoth({
+  en: {
+    number: (number: number) => ` (no. ${number})`,
+    period: (since: Child, until: Child): Child => ['From ', since, ' to ', until],
+    since: (since: Child): Child => ['From ', since],
+    unknown: 'an unknown time',
+    reason: 'Reason: ',
+    comma: ', ',
+    more: (count: number) => ` and ${count} more`,
+    statuses: { planned: 'planned', ended: 'ended', withdrawn: 'withdrawn' },
+  },
+  ja: {
+    number: (number) => `（番号 ${number}）`,
+    period: (since, until) => [since, ' から ', until, ' まで'],
+    since: (since) => [since, ' から'],
+    unknown: '不明な時点',
+    reason: '理由：',
+    comma: '、',
+    more: (count) => ` ほか ${count} 件`,
+    statuses: { planned: '予定', ended: '終了', withdrawn: '取り下げ' },
+  },
+});
+
+const MOST_NAMED = 5;
+
+export function matterTitle({ title, number }: Matter, language: Language): Child {
+  return [theirs(title[language]), number !== null && words[language].number(number)];
+}
+
+/** Whom it concerns, when, and why. */
+export function matterFacts({ devices, about, reason, since, until }: Matter, language: Language): Child {
+  const say = words[language];
+  const names = [
+    ...devices.map(({ id, name }) => link(theirs(name), 'tsas', { device: id })),
+    ...about.map(theirs),
+  ];
+  const from = since === null ? say.unknown : time(since);
+  return [
+    names.length > 0 && [
+      names.slice(0, MOST_NAMED).map((name, i) => [i > 0 && say.comma, name]),
+      names.length > MOST_NAMED && say.more(names.length - MOST_NAMED),
+      ' · ',
+    ],
+    until === null ? say.since(from) : say.period(from, time(until)),
+    reason !== '' && [' · ', say.reason, theirs(reason)],
+  ];
+}
+
+export function matterItem(matter: Matter, language: Language): Tag {
+  const { status } = matter;
+  const tone: Tone = status === 'open' ? 'warn' : 'quiet';
+  return h(
+    'li',
+    { class: 'concern' },
+    badge(
+      tone,
+      h(
+        'strong',
+        {},
+        matterTitle(matter, language),
+        status !== 'open' && h('span', { class: 'aside' }, words[language].statuses[status]),
+      ),
+    ),
+    h('p', {}, matterFacts(matter, language)),
+  );
+}
