@@ -157,7 +157,7 @@ test.serial('every page says what it is for, at a desk in English and on a phone
     overview: ['The service runs', 'One TSA failed the audit', /incidents? (is|are) open/],
     clocks: ['laboratory reference', 'fukuoka', 'osaka', 'tokyo'],
     tsas: ['tsa-honest', 'tsa-wrong'],
-    register: [SHOWN, 'What is not green, and its remedy'],
+    register: [SHOWN, 'Red is expected in a laboratory', 'What is not green, and its remedy'],
     reports: ['Notices of the last 30 days'],
     log: ['issued the certificate for audit'],
   };
