@@ -6,7 +6,7 @@ import { CliError, exitCodes } from './outcome.js';
 const usable: Readonly<Record<string, readonly string[]>> = {
   client: ['list', 'show', 'history'],
   cert: ['get'],
-  report: ['list', 'get'],
+  report: ['list', 'get', 'verify'],
   notice: ['list', 'show'],
   subscriber: ['list', 'show'],
   document: ['list', 'get'],
