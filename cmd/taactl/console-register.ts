@@ -27,7 +27,7 @@ import { sourceAt } from './compliance-source.js';
 import { drillDaysAt, entriesIn, today, type KnownEntry } from './register-entries.js';
 import type { Connected, Session } from './settings.js';
 import { approvalOf, endingOf, seen, withoutExpiry } from './votes.js';
-import { missingOf } from './waiting.js';
+import { isBeforeFirstTime, missingOf } from './waiting.js';
 
 /** Nothing that a page does asks one node alone. */
 export const connectedBy = (reach: Reach): Connected => ({
@@ -47,7 +47,7 @@ async function waitingAt({ connection }: Reach): Promise<readonly api.Waiting[]>
       approvedBy,
       approvers,
       missing: missingOf(waiting),
-      until: label(BigInt(untilTaiNs)),
+      until: isBeforeFirstTime(BigInt(untilTaiNs)) ? null : label(BigInt(untilTaiNs)),
     };
   });
 }
@@ -117,7 +117,7 @@ async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
   });
   return {
     title: table.title,
-    time: posixLabel(table.time),
+    time: table.time > 0 ? posixLabel(table.time) : null,
     sections: table.sections.map(({ title, rows }) => ({
       title,
       rows: rows.map((row) => ({

@@ -20,8 +20,10 @@ export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): num
 const END_OF_1970 = 365n * 86_400_000_000_000n;
 
 /** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */
+export const isBeforeFirstTime = (until: bigint): boolean => until < END_OF_1970;
+
 export const waitsUntilText = (until: bigint): string =>
-  until < END_OF_1970
+  isBeforeFirstTime(until)
     ? 'the first clock synchronises; then it lapses, and must be given again'
     : utc(taiNs(until));
 

@@ -1,6 +1,7 @@
 /** The Log page on a real log: what it says of a record, and what the verifier that is bundled for browsers makes of its proof. */
 
 import test from 'ava';
+import { recordCatalogue } from '../../src/authority/records.js';
 import { toBase64 } from '../../src/base/base64.js';
 import { encode } from '../../src/base/cbor.js';
 import { recordOf } from '../../src/console/routes/log.js';
@@ -8,6 +9,7 @@ import { textOf } from '../../src/console/view/html.js';
 import type { Language } from '../../src/console/view/language.js';
 import type { LogRecord, Proof } from '../../src/console/view/log/api.js';
 import { circumstances, happened } from '../../src/console/view/log/sentences.js';
+import { inJapanese } from '../../src/console/view/log/types.js';
 import { verifyRecord } from '../../src/console/view/log/verifier.js';
 import { AuditedDevice } from '../verify/audited-device.js';
 
@@ -37,6 +39,24 @@ test('a record is told in sentences, with the name of its device', (t) => {
   t.regex(
     certificate === undefined ? '' : textOf(circumstances(certificate, 10, 'en')),
     /It refers to Record \d+\. It is kept for at least 10 years\.$/,
+  );
+});
+
+test('every type of record has its sentence in both languages', (t) => {
+  for (const { type } of recordCatalogue) {
+    const record = recordOf(9, encode({ type }));
+    t.notRegex(said(record, 'en'), /does not know/, type);
+    t.regex(inJapanese[type]?.[1] ?? '', /。$/, type);
+  }
+});
+
+test('a record about a doubt names it, and the release of a hold its devices', (t) => {
+  const withdrawn = recordOf(9, encode({ type: 'doubtWithdrawn', doubt: 7, signer: 'ada', reason: 'typo' }));
+  t.regex(said(withdrawn, 'en'), /It is doubt 7\./);
+  t.regex(said(withdrawn, 'ja'), /撤回.*疑義 7/);
+  t.regex(
+    said(recordOf(9, encode({ type: 'holdRelease', devices: [tsa.device, 'd-2'] })), 'en'),
+    /about tsa-1, d-2\./,
   );
 });
 

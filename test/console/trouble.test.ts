@@ -38,19 +38,19 @@ import { consoleOf, contradiction, nodeOf } from './world.js';
 
 /** The reading of a node's clock now. */
 function clockOf(world: TwoSubscribers) {
-    const now = taiNs(world.cluster.now);
-    return {
-      earliest: now,
-      best: now,
-      latest: now,
-      epoch: 2,
-      samples: 1,
-      rhoPpb: 15_000,
-      taiMinusUtc: 37,
-      leap: 'none',
-      unmonitored: true,
-      peers: 'agree',
-    } as const;
+  const now = taiNs(world.cluster.now);
+  return {
+    earliest: now,
+    best: now,
+    latest: now,
+    epoch: 2,
+    samples: 1,
+    rhoPpb: 15_000,
+    taiMinusUtc: 37,
+    leap: 'none',
+    unmonitored: true,
+    peers: 'agree',
+  } as const;
 }
 
 /** Four passed audits, a minute apart. @returns with the time between the second and the third */
@@ -122,6 +122,28 @@ test.serial('client list tells of a device whose only key was stolen five days a
     lastAuditAgeSeconds: 432_001,
   });
 });
+
+test.serial(
+  'a device that is held after a recovery is shown so, with the commands that release it',
+  async (t) => {
+    const { world } = audited();
+    const node = await nodeOf(t, world);
+    const { admin } = node.node.doors;
+    const clients = admin.clients(null).map((view) => ({ ...view, held: true }));
+    admin.clients = () => clients;
+    t.regex(
+      (await commandLine(t, node)('client', 'list')).out,
+      /tsa1 +held [^]*^Held: .*taactl recovery review/m,
+    );
+    t.regex(
+      (await overviewOf(t, world, 'admin', node)).said(),
+      /2 TSAs held after a recovery.*taactl recovery release/,
+    );
+    const own = (await overviewOf(t, world, 'subscriber', node)).said();
+    t.regex(own, /One TSA held after a recovery/);
+    t.notRegex(own, /taactl recovery|All is well/);
+  },
+);
 
 for (const version of [6, 7])
   test.serial(
@@ -245,9 +267,14 @@ test.serial(
   async (t) => {
     const { world } = audited(6);
     for (const days of [60n, 0n]) {
- world.cluster.propose('n1', { kind: 'clockTransition', from: 'acquiring', to: 'synchronised', clock: clockOf(world) });
- world.wait(days * 86_400n * S);
-}
+      world.cluster.propose('n1', {
+        kind: 'clockTransition',
+        from: 'acquiring',
+        to: 'synchronised',
+        clock: clockOf(world),
+      });
+      world.wait(days * 86_400n * S);
+    }
     const { leaves } = world.cluster;
     const log = scannedLog(
       (start, count) => Promise.resolve(leaves.slice(start, start + count)),

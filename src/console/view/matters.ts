@@ -31,17 +31,17 @@ const words = inBoth({
     reason: 'Reason: ',
     comma: ', ',
     more: (count: number) => ` and ${count} more`,
-    statuses: { planned: 'planned', ended: 'ended', withdrawn: 'withdrawn' },
+    statuses: { planned: 'planned', withdrawn: 'withdrawn' },
   },
   ja: {
-    number: (number) => `（番号 ${number}）`,
+    number: (number) => ` No. ${number}`,
     period: (since, until) => [since, ' から ', until, ' まで'],
     since: (since) => [since, ' から'],
     unknown: '不明な時点',
     reason: '理由：',
     comma: '、',
     more: (count) => ` ほか ${count} 件`,
-    statuses: { planned: '予定', ended: '終了', withdrawn: '取り下げ' },
+    statuses: { planned: '予定', withdrawn: '撤回' },
   },
 });
 
@@ -82,7 +82,8 @@ export function matterItem(matter: Matter, language: Language): Tag {
         'strong',
         {},
         matterTitle(matter, language),
-        status !== 'open' && h('span', { class: 'aside' }, words[language].statuses[status]),
+        (status === 'planned' || status === 'withdrawn') &&
+          h('span', { class: 'aside' }, words[language].statuses[status]),
       ),
     ),
     h('p', {}, matterFacts(matter, language)),

@@ -13,10 +13,21 @@ import { words } from './words.js';
 const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad' };
 
 /** Fields that hold the number of another record. */
-const references = ['measurement', 'about', 'proposal', 'report', 'service', 'order', 'replaces'];
+const references = [
+  'measurement',
+  'about',
+  'proposal',
+  'report',
+  'service',
+  'order',
+  'replaces',
+  'because',
+  'doubt',
+  'recovery',
+];
 
 /** Fields that say which case of its type a record is. */
-const particulars = ['kind', 'change', 'name', 'month', 'detail'];
+const particulars = ['kind', 'cause', 'change', 'name', 'month', 'detail'];
 
 const spaced = (sentences: readonly Child[], language: Language): Child =>
   sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
@@ -25,10 +36,9 @@ const spaced = (sentences: readonly Child[], language: Language): Child =>
 export function happened({ type, says, fields }: LogRecord, { devices }: Known, language: Language): Child {
   const say = words[language];
   const { device: id, node = '', sequence = '', signer, identity } = fields;
-  const device =
-    id === undefined
-      ? null
-      : link(theirs(devices.find((each) => each.id === id)?.name ?? id), 'tsas', { device: id });
+  const named = (one: string): Child =>
+    link(theirs(devices.find((each) => each.id === one)?.name ?? one), 'tsas', { device: one });
+  const device = id === undefined ? null : named(id);
   const verdict = fields['judgement.verdict'];
   if (type === 'measurement' && verdict !== undefined) {
     const end = (name: string): string => signed(Number(fields[`judgement.${name}`]));
@@ -59,6 +69,9 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
   const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
   const isOfNode = /^(node|clock|leapCheck|backup|diverged)/.test(type);
   const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
+  const listed = Object.entries(fields)
+    .filter(([path]) => /^devices\.\d+$/.test(path))
+    .map(([, one = ''], at) => [at > 0 && ', ', named(one)]);
   const command = fields['command'] ?? fields['statement.command'];
   const reason = fields['reason'] ?? fields['statement.body.reason'] ?? '';
   return spaced(
@@ -68,6 +81,10 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
       device !== null && say.about(device),
       device === null && identity !== undefined && say.ofIdentity(theirs(identity)),
       signer !== undefined && say.signed(theirs(signer)),
+      type.startsWith('doubt') &&
+        fields['doubt'] !== undefined &&
+        say.ofDoubt(link(fields['doubt'], 'log', { leaf: fields['doubt'] })),
+      listed.length > 0 && say.about(listed),
       command !== undefined && say.ordered(code(command)),
       particular.length > 0 && say.closer(theirs(particular.join(', '))),
       reason !== '' && say.because(theirs(reason)),

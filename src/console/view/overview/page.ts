@@ -104,7 +104,13 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
     badge(isGrave ? 'bad' : 'warn', h('strong', {}, what)),
     'newest' in concern &&
       concern.newest.map((matter) =>
-        h('p', {}, h('b', {}, matterTitle(matter, language)), h('br'), matterFacts(matter, language)),
+        h(
+          'p',
+          { class: 'matter' },
+          h('b', {}, matterTitle(matter, language)),
+          h('br'),
+          matterFacts(matter, language),
+        ),
       ),
     h('p', {}, remedy),
     'sayings' in concern && otherSayings(concern.sayings, language),

@@ -38,7 +38,7 @@ export const words = inBoth({
     scale: 'uncertainty (logarithmic)',
     concerns: 'What needs a person',
     ownConcerns: 'What concerns you now',
-    otherMatters: 'Planned, or over within the last 400 days',
+    otherMatters: 'Planned, and earlier within the last 400 days',
     earlier: (count: number) => `${count} earlier`,
     otherNodes: 'What the other nodes say',
     more: (count: number) => ` and ${count} more`,
@@ -129,7 +129,7 @@ export const words = inBoth({
         ['The cluster keeps doubts from state machine version 7 on: ', code('taactl node raise-version 7')],
       ] as Said,
       notEntered: [
-        'Doubts from before state machine version 7 are not known yet',
+        'The log may hold causes of doubt that are not entered yet',
         ['Enter them from the log: ', code('taactl doubt enter')],
       ] as Said,
     },
@@ -173,7 +173,7 @@ export const words = inBoth({
     scale: '不確かさ（対数目盛）',
     concerns: '対応が必要な項目',
     ownConcerns: 'ご確認いただきたい事項',
-    otherMatters: '今後の予定と、過去 400 日間に終了した事項',
+    otherMatters: '今後の予定と、過去 400 日間の事項',
     earlier: (count) => `以前の ${count} 件`,
     otherNodes: 'ほかのノードの内容',
     more: (count) => ` ほか ${count} 台`,
@@ -240,7 +240,7 @@ export const words = inBoth({
     ],
     doubts: (count) => [
       `証明書に ${count} 件の疑義があります`,
-      ['疑義は、取り下げられるまで残ります。一覧：', code('taactl doubt list')],
+      ['疑義は、撤回されるまで残ります。一覧：', code('taactl doubt list')],
     ],
     untold: {
       own: [
@@ -257,7 +257,7 @@ export const words = inBoth({
         ['疑義は、状態機械の版 7 から管理されます：', code('taactl node raise-version 7')],
       ],
       notEntered: [
-        '状態機械の版 7 より前の疑義が未登録です',
+        '未登録の疑義がログに残っている可能性があります',
         ['ログから登録してください：', code('taactl doubt enter')],
       ],
     },

@@ -11,7 +11,8 @@ export interface Waiting {
   readonly approvedBy: readonly string[];
   readonly approvers: readonly string[];
   readonly missing: number;
-  readonly until: string;
+  /** Null if it was given before the cluster had a time: it lapses as soon as there is one. */
+  readonly until: string | null;
 }
 
 /** What a waiting order says, after its signature was checked. */
@@ -65,8 +66,8 @@ export interface Criterion {
 
 export interface Criteria {
   readonly title: InBoth<string>;
-  /** Of the last record. */
-  readonly time: string;
+  /** Of the last record; null while the cluster has never known the time. */
+  readonly time: string | null;
   readonly sections: readonly { readonly title: InBoth<string>; readonly rows: readonly Criterion[] }[];
   /** Each thing that is not green once, red first. */
   readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];

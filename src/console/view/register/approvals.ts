@@ -79,7 +79,7 @@ export function approvalsCard(visit: Visit, orders: readonly Shown[], done: () =
       h(
         'p',
         {},
-        say.given(theirs(signer), missing, time(until)),
+        say.given(theirs(signer), missing, until === null ? say.lapsesAtFirstTime : time(until)),
         approvedBy.length > 0 && say.approvedBy(theirs(approvedBy.join(', '))),
         say.approvers(approvers.length > 0 ? theirs(approvers.join(', ')) : say.nobody),
       ),

@@ -160,7 +160,10 @@ export function open(visit: Visit): void {
   const ofCriteria = (draw: typeof tasksCard): Child => {
     if (judged === null) return note(say.judging);
     if (typeof judged === 'string') return banner('warn', say.unjudged, theirs(judged));
-    return [draw(judged, language), note(say.asOf(judged.title[language], time(judged.time)))];
+    return [
+      draw(judged, language),
+      note(judged.time === null ? say.noTime : say.asOf(judged.title[language], time(judged.time))),
+    ];
   };
   const choose = (chosen: typeof view): void => {
     view = chosen;
