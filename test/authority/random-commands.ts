@@ -70,7 +70,9 @@ export class RandomCommands {
       case 6:
         return { kind: 'labAppend', items: [random.bytes(1 + random.below(300)), random.bytes(5)] };
       case 7:
-        return { kind: 'checkpoint' };
+        return this.#cluster.authority.stateMachineVersion() < 7
+          ? { kind: 'checkpoint' }
+          : this.#aboutDoubts(device);
       case 8:
         return { kind: 'forkEvidence', detail: 'two notes', evidence: random.bytes(20) };
       case 9:
@@ -106,6 +108,24 @@ export class RandomCommands {
       samples: 11,
       peerRounds: 0,
     };
+  }
+
+  #aboutDoubts(device: string): Command {
+    const random = this.#random;
+    const { doubts } = this.#cluster.authority.doubts();
+    const [since, until] = [taiNs(START), taiNs(this.#cluster.now)];
+    const known = doubts.length === 0 ? null : random.pick(doubts);
+    const [doubt, reason] = [known?.id ?? 0, 'test'];
+    const uses = { units: [device], node: random.pick([null, ...nodes]), retired: until };
+    const entered = known === null ? [] : [{ ...known, id: random.below(doubt), amendment: null }];
+    const order = random.pick<Order | null>([
+      null,
+      { command: 'compromiseKey', spki: random.bytes(8), since, uses, reason },
+      { command: 'correctDoubt', doubt, since, until, reason },
+      { command: 'withdrawDoubt', doubt, reason },
+      { command: 'enterDoubts', doubts: entered, logSize: this.#cluster.leaves.length },
+    ]);
+    return order === null ? { kind: 'doubtRoot' } : this.#signed(order);
   }
 
   #transition(): Command {

@@ -18,6 +18,9 @@ test('contacts, erasures, interruptions and entries leave all nodes alike, and t
     'suspendService',
     'openEntry',
     'closeEntry',
+    'compromiseKey',
+    'correctDoubt',
+    'withdrawDoubt',
     'snapshot',
   ])
     t.true(seen.has(event), event);

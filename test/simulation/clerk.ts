@@ -1,6 +1,6 @@
 /**
- * Who keeps the papers of a world: replaces and erases the contacts of its subscriber, opens and closes entries of the register, and
- * interrupts the service for a moment. She gives each order once, to whichever node serves, and goes by what that node knows.
+ * Who keeps the papers of a world: replaces and erases the contacts of its subscriber, opens and closes entries of the register,
+ * interrupts the service for a moment, and raises and changes doubts. She gives each order once, to whichever node serves, and goes by what that node knows.
  */
 import type { Authority } from '../../src/authority/api.js';
 import type { Order } from '../../src/authority/orders/index.js';
@@ -56,7 +56,9 @@ export class Clerk {
 
   #next(authority: Authority, now: bigint): Given {
     const open = [...authority.register().entries.values()].find(({ closed }) => closed === null);
-    switch (this.#prng.pick(['name', 'name', 'erase', 'open', 'close', 'suspend'] as const)) {
+    switch (this.#prng.pick(['name', 'name', 'erase', 'open', 'close', 'suspend', 'doubt'] as const)) {
+      case 'doubt':
+        return { act: this.#aboutDoubts(authority, now) };
       case 'name':
         return this.#contacts(authority.subscribers().get(subscriber)?.details ?? null);
       case 'erase':
@@ -75,6 +77,25 @@ export class Clerk {
         return { act: { command: 'closeEntry', entry, kind, after, outcome: 'done', reason } };
       }
     }
+  }
+
+  /** A unit's key is one that no node or TSA of the world uses, so its report interrupts nothing. */
+  #aboutDoubts(authority: Authority, now: bigint): Order {
+    const { doubts, unknownUntil } = authority.doubts();
+    if (unknownUntil !== null) return { command: 'enterDoubts', doubts: [], logSize: unknownUntil + 1 };
+    const step = doubts.length === 0 ? 'report' : this.#prng.pick(['report', 'correct', 'withdraw'] as const);
+    if (step === 'report') {
+      const units = authority
+        .devices()
+        .map(({ id }) => id)
+        .sort();
+      const uses = { units, node: null, retired: null };
+      return { command: 'compromiseKey', spki: this.#prng.bytes(16), since: taiNs(now), uses, reason };
+    }
+    const { id: doubt, until } = this.#prng.pick(doubts);
+    return step === 'withdraw'
+      ? { command: 'withdrawDoubt', doubt, reason }
+      : { command: 'correctDoubt', doubt, since: null, until, reason };
   }
 
   #contacts(replaces: Uint8Array | null): Given {
