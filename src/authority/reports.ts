@@ -197,7 +197,8 @@ export function bearsOnReportsSince(
   subscribers: readonly string[] | 'all',
   since: bigint,
 ): void {
-  if (turn.state.version < 7) return;
+  // Cluster time is zero until a clock has served. No month is reported by then, and the state cannot name one of 1970.
+  if (turn.state.version < 7 || turn.time === 0n) return;
   // The last seconds of a month in UTC already belong to the next one in TAI.
   const [from, to] = [since / NS_PER_S - MOST_AHEAD, turn.time / NS_PER_S];
   const oldest = beginningOf(monthOfTai(turn.time) - MONTHS_OPEN);

@@ -7,9 +7,10 @@ import { taiNs, type ClockState } from '../../src/time/types.js';
 export function clockChange(reading: bigint, from: ClockState, to: ClockState, reason?: string): Command {
   const now = taiNs(reading);
   const clock = {
-    earliest: now,
+    // As a clock states them that has just been disrupted.
+    earliest: taiNs(-(1n << 62n)),
     best: now,
-    latest: now,
+    latest: taiNs(1n << 62n),
     epoch: 1,
     samples: 1,
     rhoPpb: 1,

@@ -192,6 +192,15 @@ test('the reading of a faulty clock lengthens its doubt by ten minutes at most',
   t.like(doubtsOf(cluster), [{ since: START - 600n * S, until: START + 600n * S }]);
 });
 
+test('a doubt before any clock had served made a state that no node could read again', (t) => {
+  const cluster = bornAt(7);
+  cluster.now = 0n;
+  fault(cluster, 'acquiring', 'disrupted', 'outvoted');
+  t.deepEqual(doubtsOf(cluster), [], 'nothing was certified yet');
+  t.true(cluster.order('sven', report('n2')).accepted);
+  t.notThrows(() => cluster.restart());
+});
+
 test('a fault that goes on is one doubt, and a node cannot fill the list with its faults', (t) => {
   const cluster = bornAt(7);
   fault(cluster, 'synchronised', 'disrupted', 'innovation');

@@ -147,8 +147,8 @@ export function isClockFault(record: CborMap): boolean {
 
 function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head: Head): KnownDoubts {
   const node = record.get('node');
-  if (typeof node !== 'string' || node === '') return known;
   const period = faultPeriod(record, head.reported);
+  if (typeof node !== 'string' || node === '' || period === null) return known;
   const own = known.doubts.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
   const last = own.at(-1);
   if (last !== undefined && last.amendment === null) {
@@ -160,12 +160,20 @@ function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head
   return withDoubts(known, leaf, [{ ...head, ...period, cause: 'clockFault', node }]);
 }
 
-/** Certificates are dated by the faulty clock. So the period ends with its own reading, if that is ahead by a plausible amount. */
-function faultPeriod(record: CborMap, recorded: TaiNs): { readonly since: TaiNs; readonly until: TaiNs } {
+/**
+ * Certificates are dated by the faulty clock. So the period ends with its own reading, if that is ahead by a plausible amount. The bounds of
+ * that reading are of no use: a disrupted clock has none.
+ * @returns null in a new cluster in which nobody has known the time yet
+ */
+function faultPeriod(
+  record: CborMap,
+  recorded: TaiNs,
+): { readonly since: TaiNs; readonly until: TaiNs } | null {
   const happened = instantIn(mapIn(record, 'happened'), 'earliest') ?? 0n;
-  // A node that never knew the time says zero.
+  // A node that never knew the time states none above zero.
   const noticed = happened > 0n && happened < recorded + CLOCK_FAULT_PERIOD ? happened : recorded;
-  const reading = instantIn(mapIn(record, 'clock'), 'latest') ?? noticed;
+  if (noticed <= 0n) return null;
+  const reading = instantIn(mapIn(record, 'clock'), 'best') ?? noticed;
   return {
     since: taiNs(noticed - CLOCK_FAULT_PERIOD),
     until: taiNs(clamp<bigint>(reading, noticed, noticed + CLOCK_FAULT_PERIOD)),
