@@ -206,7 +206,7 @@ function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBounda
 }
 
 /** Every audit has a leaf of its own, so numbers can grow faster than the log only where a recovery made them jump. */
-const hasGap = (passes: readonly Pass[]): boolean =>
+export const hasGap = (passes: readonly Pick<Pass, 'sequence' | 'leaf' | 'recoveries'>[]): boolean =>
   passes.some((next, i) => {
     const first = passes[i - 1];
     return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;

@@ -6,6 +6,10 @@
 import type { Order } from '../../src/authority/orders/index.js';
 import type { MeasurementFacts } from '../../src/authority/model.js';
 import type { BracketSource } from '../../src/auditor/bracket-from-log.js';
+import { doubtsFileFromLog } from '../../src/auditor/doubts-from-log.js';
+import { activeStaff } from '../../src/authority/orders/release-held.js';
+import { encodeMembershipSteps } from '../../src/verify/membership-chain.js';
+import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/recovery.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../src/time/types.js';
 import { concat } from '../../src/base/bytes.js';
@@ -24,7 +28,7 @@ import { encodeUnits } from '../../src/verify/units.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { signGenesis } from './genesis-fixture.js';
 import { NaiveTree } from '../audit/naive-tree.js';
-import { MS, S, clusterId, factsOf, sessionId, signedFacts } from '../authority/cluster.js';
+import { MS, S, clusterId, directoryOf, factsOf, sessionId, signedFacts } from '../authority/cluster.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 
 export const DAY = 86_400n * S;
@@ -130,6 +134,49 @@ export class AuditedDevice {
     this.#keyed.order({ command: 'registerUnits', device, replaces, details }, { body, bodySalt: salt });
   }
 
+  /** The doubts file that a node would give now. It needs state machine version 7. */
+  async doubtsFile(device = this.device): Promise<Uint8Array> {
+    const { cluster } = this;
+    cluster.propose('n1', { kind: 'doubtRoot' });
+    const log = { ...this.log(), authority: cluster.authority, published: cluster.leaves.length };
+    const fetched = await doubtsFileFromLog(log, device);
+    if (!fetched.ok) throw new Error(fetched.message);
+    return fetched.file;
+  }
+
+  /** All is lost but the log of n1 as it is now. After `downtime`, n1 goes on, n4 joins it, and people release the device. */
+  recover(downtime: bigint): void {
+    const { cluster, fixture, attest } = this.#keyed;
+    cluster.configure(['n1', 'n2', 'n3']);
+    const at = taiNs(cluster.now + downtime);
+    const statement = encodeRecoveryOrder(
+      { cluster: clusterId, nonce: cluster.random.bytes(16), expires: taiNs(at + DAY) },
+      {
+        command: 'recoverCluster',
+        node: 'n1',
+        incarnation: directoryOf('n1'),
+        lastIndex: cluster.index,
+        lastTerm: 1,
+        reason: 'fire',
+      },
+    );
+    const signatures = ['n1', 'n2'].map((node) => ({
+      node,
+      signature: fixture.log.get(node)?.signNow(recoveryToBeSigned(statement)) ?? new Uint8Array(0),
+    }));
+    const file = encodeRecovery({ order: fixture.sign(statement), signatures });
+    const step = cluster.propose('n1', { kind: 'recovery', file, at });
+    if (!step.accepted) throw new Error(step.reason);
+    cluster.now = at;
+    cluster.configure(['n1']);
+    attest(['n1']);
+    this.order({ command: 'addNode', member: fixture.n4, reason: 'a second member' });
+    cluster.configure(['n1', 'n4']);
+    attest(['n1', 'n4']);
+    const staff = activeStaff(cluster.authority.people());
+    this.order({ command: 'releaseHeld', recoveredAt: at, devices: [this.device], staff, reason: 'checked' });
+  }
+
   /** The log as it is now, under a checkpoint that was stamped now. */
   log(): BracketSource {
     const tree = new NaiveTree();
@@ -137,9 +184,11 @@ export class AuditedDevice {
     const size = tree.leaves.length;
     const note = this.#note(size, tree.root(size));
     const bodies = this.cluster.steps.flatMap((step) => step.bodies);
+    const steps = this.cluster.authority.membershipSteps(size);
+    const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
     const count = (): void => void (this.read += 1);
     return {
-      checkpoint: () => Promise.resolve({ note, size, members: new Uint8Array(0) }),
+      checkpoint: () => Promise.resolve({ note, size, members }),
       size: () => Promise.resolve(size),
       leaves: async function* (start, end) {
         for (let index = start; index < end; index++) {

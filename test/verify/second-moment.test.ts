@@ -6,9 +6,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
+import { withDoubt } from '../../src/auditor/evidence-source.js';
+import { taiNs } from '../../src/time/types.js';
+import { decodeBracket } from '../../src/verify/bracket.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { judgeMoment } from '../../src/verify/moment.js';
 import { S } from '../authority/cluster.js';
+import { reportClockFault, thefts, unitKey } from './answer-stories.js';
+import { unitCertificate } from './token-maker.js';
 import { AuditedDevice, DAY, LEASE, instant } from './audited-device.js';
 import { fixture } from './fixtures.js';
 import { directoryFor } from '../directory-for.js';
@@ -50,11 +55,32 @@ const lateStories: typeof stories = {
   },
 };
 
-for (const [title, between] of Object.entries({ ...stories, ...lateStories })) {
+const doubtStories: typeof stories = {
+  'a unit was stolen, and the period corrected': (tsa) => {
+    const first = tsa.cluster.now;
+    tsa.units([unitCertificate(unitKey)]);
+    tsa.wait(100n * S);
+    thefts.unitKey(tsa, taiNs(first));
+    const doubt = tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
+    const period = { since: taiNs(first + 50n * S), until: taiNs(first + 100n * S) };
+    tsa.order({ command: 'correctDoubt', doubt, ...period, reason: 'the logs of the HSM' });
+  },
+  'the clock of the node was faulty': (tsa) => {
+    tsa.wait(100n * S);
+    reportClockFault(tsa, 'n1');
+  },
+  'the cluster was recovered': (tsa) => {
+    tsa.wait(50n * S);
+    tsa.recover(150n * S);
+  },
+  'the certificate ended before the next audit': (tsa) => tsa.wait(2n * DAY),
+};
+
+for (const [title, between] of Object.entries({ ...stories, ...lateStories, ...doubtStories })) {
   needsPython(`both verifiers say the same when ${title}`, async (t) => {
     t.timeout(120_000);
     const directory = directoryFor(t, 'taa-second-moment-');
-    const tsa = new AuditedDevice();
+    const tsa = new AuditedDevice(7);
     const first = tsa.audit();
     between(tsa);
     tsa.audit();
@@ -64,20 +90,22 @@ for (const [title, between] of Object.entries({ ...stories, ...lateStories })) {
       writeFileSync(join(directory, name), bytes);
       return join(directory, name);
     };
-    const moments = [-10n, 10n, 90n, 190n, 250n, 370n].map((seconds) => first + seconds * S);
-    const bracket = await bracketFromLog(tsa.log(), tsa.device, instant(first + 10n * S).at);
-    const files = [file('genesis', tsa.genesisFile), file('bracket', bracket)];
+    const moments = [-10n, 10n, 90n, 190n, 250n, 370n, 90_000n].map((seconds) => first + seconds * S);
+    const [asked, doubts] = [instant(first + 10n * S), await tsa.doubtsFile()];
+    const bracket = withDoubt(await bracketFromLog(tsa.log(), tsa.device, asked.at), doubts, asked, tsa.trust);
+    const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
+    const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
     const { stdout, stderr } = await promisify(execFile)(
       'python3',
       [fixture('../second-verifier/verify_moment.py'), ...files, ...moments.map(String)],
       { env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' } },
     );
     const own = moments.map((moment) => {
-      const judged = judgeMoment([bracket], instant(moment), tsa.trust, nodeVerifier);
+      const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
       if (!judged.ok) throw new Error(judged.message);
-      const { clock, issuing } = judged;
+      const { clock, issuing, answer } = judged;
       const settled = issuing.permitted && issuing.settled;
-      return { clock: clock.vouched, issuing: issuing.permitted, settled };
+      return { clock: clock.vouched, issuing: issuing.permitted, settled, answer };
     });
     const second = stdout
       .trimEnd()
