@@ -15,8 +15,12 @@ let files = [];
 
 async function read(file) {
   const without = (kind) => ({ name: file.name, kind, bytes: new Uint8Array(0) });
-  if (file.size > MAX_FILE_BYTES) return without('tooLarge');
   try {
+    if (file.size > MAX_FILE_BYTES) {
+      // A signed PDF is named as one, whatever its size.
+      const head = new Uint8Array(await file.slice(0, 1024).arrayBuffer());
+      return new TextDecoder().decode(head).includes('%PDF-') ? { name: file.name, ...recognise(head) } : without('tooLarge');
+    }
     return { name: file.name, ...recognise(new Uint8Array(await file.arrayBuffer())) };
   } catch {
     // A folder, or a file that is gone.

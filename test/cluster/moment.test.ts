@@ -58,6 +58,7 @@ async function passed(sequence: number): Promise<void> {
 test.serial('a court gets one file and one answer', async (t) => {
   const admin = commandLine(cluster);
   makeUnit();
+  const registeredAt = new Date().toISOString();
   const holder = cluster.files.enrol('client', 'tsa-1');
   const { certificate } = holder.files;
   // A lease that outlasts whatever else the machine does between two audits.
@@ -86,6 +87,21 @@ test.serial('a court gets one file and one answer', async (t) => {
   const judged = await admin('cert', 'verify', file('by-token.bracket'), '--token', token);
   t.is(judged.code, 0, judged.out + judged.err);
   t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
+  const stolen = await admin(
+    ...['key', 'compromise', file('unit.pem'), '--since', registeredAt, '--reason', 'stolen', '--yes'],
+  );
+  t.is(stolen.code, 0, stolen.out + stolen.err);
+  const again = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('again'));
+  rmSync(file('again.doubts'));
+  t.is((await admin('cert', 'get', 'tsa-1', '--doubts-only', '--out', file('by-token'))).code, 0);
+  for (const ran of [
+    again,
+    await admin('cert', 'verify', file('again.bracket'), '--token', token),
+    await admin('cert', 'verify', file('by-token.bracket'), '--token', token),
+  ]) {
+    t.is(ran.code, 6, ran.out + ran.err);
+    t.regex(ran.out, /^In doubt: the key of a time-stamping unit was reported stolen on .*, as of 20/);
+  }
   const audited = await admin('audit', 'verify');
   t.is(audited.code, 0, audited.out + audited.err);
 });

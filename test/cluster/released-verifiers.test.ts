@@ -3,7 +3,7 @@
 import test from 'ava';
 import { withDoubt } from '../../src/auditor/evidence-source.js';
 import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
-import { audited, bracketOf, thefts, token } from '../verify/answer-stories.js';
+import { audited, bracketOf, made, thefts, token } from '../verify/answer-stories.js';
 import { AuditedDevice } from '../verify/audited-device.js';
 import { releasedProgram, RELEASES } from './released-program.js';
 
@@ -23,6 +23,6 @@ for (const release of Object.values(RELEASES))
     t.false(isCertificate(doubted));
     // The first release knows no brackets.
     if (release === RELEASES[5]) return;
-    t.like(verify.judgeMoment([clean], { token }, trust, verify.nodeVerifier), { covered: true });
-    t.like(verify.judgeMoment([doubted], { token }, trust, verify.nodeVerifier), { ok: false });
+    t.like(verify.judgeMoment([clean], { at: made }, trust, verify.nodeVerifier), { covered: true });
+    t.like(verify.judgeMoment([doubted], { at: made }, trust, verify.nodeVerifier), { ok: false });
   });

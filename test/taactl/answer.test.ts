@@ -126,8 +126,11 @@ test('a receipt is judged with the doubts file beside it, and cert show lists br
 async function served(t: ExecutionContext, world: TwoSubscribers, doubts: Uint8Array) {
   const started = await nodeOf(t, world);
   started.node.doors.doubts.file = () => Promise.resolve(doubts);
+  const { admin } = started.node.doors;
+  const status = { ...admin.status(), laboratory: true };
+  admin.status = () => status;
   const file = folderOf(t);
-  const { chain, key, ca } = pki.material('auditor', 'auditor');
+  const { chain, key, trustAnchors: ca } = pki.material('auditor', 'auditor');
   const pems = (all: readonly Uint8Array[]): string => all.map((der) => encodePem('CERTIFICATE', der)).join('');
   const context = [
     ...['--endpoints', `n1=127.0.0.1:${started.servers.ports.administration}`],

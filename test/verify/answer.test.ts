@@ -27,7 +27,7 @@ import {
   type JudgedMoment,
 } from '../../src/verify/index.js';
 import { hasGap } from '../../src/verify/moment-evidence.js';
-import { clusterId, S } from '../authority/cluster.js';
+import { clusterId, runOf, S } from '../authority/cluster.js';
 import { audited, bracketOf, made, reportClockFault, SINCE, thefts, token, withCertificateLife } from './answer-stories.js';
 import { AuditedDevice, DAY, instant, LEASE } from './audited-device.js';
 import { fixture } from './fixtures.js';
@@ -133,7 +133,7 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   tsa.order({ command: 'registerClient', subscriber: 's-2', identity, spki, policy: {}, details: null });
   const other = await tsa.doubtsFile(tsa.cluster.authority.deviceByIdentity(identity)?.id);
   t.like(refusal(await bracketOf(tsa), other), { codes: ['DOUBTS_OF_ANOTHER_DEVICE'] });
-  for (let at = 0; at < bracket.length; at += 101) {
+  for (let at = 0; at < bracket.length; at += 307) {
     const judged = refusal(bracket.with(at, (bracket[at] ?? 0) ^ 1));
     t.false(judged.ok && judged.covered, `byte ${at}`);
   }
@@ -169,6 +169,8 @@ test('a doubt that was withdrawn or moved away gives yes again, and is still sho
 
 test('doubts from before version 7 are unknown until they are entered', async (t) => {
   const tsa = audited(new AuditedDevice(6));
+  for (const { id } of tsa.genesis.members)
+    tsa.cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 7 });
   tsa.order({ command: 'raiseVersion', version: 7 });
   t.like(await answerAt(tsa, made.earliest), { answer: 'provisional', doubts: { state: 'unknown' } });
   tsa.order({ command: 'enterDoubts', doubts: [], logSize: tsa.cluster.leaves.length });

@@ -170,7 +170,7 @@ export class AuditedDevice {
     cluster.now = at;
     cluster.configure(['n1']);
     attest(['n1']);
-    this.order({ command: 'addNode', member: fixture.n4, reason: 'a second member' });
+    this.order({ command: 'addNode', member: fixture.n4 });
     cluster.configure(['n1', 'n4']);
     attest(['n1', 'n4']);
     const staff = activeStaff(cluster.authority.people());
