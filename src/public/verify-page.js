@@ -19,7 +19,9 @@ async function read(file) {
     if (file.size > MAX_FILE_BYTES) {
       // A signed PDF is named as one, whatever its size.
       const head = new Uint8Array(await file.slice(0, 1024).arrayBuffer());
-      return new TextDecoder().decode(head).includes('%PDF-') ? { name: file.name, ...recognise(head) } : without('tooLarge');
+      return new TextDecoder().decode(head).includes('%PDF-')
+        ? { name: file.name, ...recognise(head) }
+        : without('tooLarge');
     }
     return { name: file.name, ...recognise(new Uint8Array(await file.arrayBuffer())) };
   } catch {

@@ -88,7 +88,17 @@ test.serial('a court gets one file and one answer', async (t) => {
   t.is(judged.code, 0, judged.out + judged.err);
   t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
   const stolen = await admin(
-    ...['key', 'compromise', file('unit.pem'), '--since', registeredAt, '--reason', 'stolen', '--yes'],
+    ...[
+      'key',
+      'compromise',
+      file('unit.pem'),
+      '--since',
+      registeredAt,
+      '--reason',
+      'stolen',
+      '--out',
+      directory,
+    ],
   );
   t.is(stolen.code, 0, stolen.out + stolen.err);
   const again = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('again'));

@@ -42,7 +42,12 @@ async function onTerminal(args: readonly string[], environment = {}): Promise<st
   const stdout = { isTTY: true, write: (text: string) => (out += text) };
   await runTaactl(
     { arguments: args, version: '0.0.0-test' },
-    { stdout, stderr: stdout, environment: { HOME: '/nonexistent', ...environment }, interrupted: () => AbortSignal.abort() },
+    {
+      stdout,
+      stderr: stdout,
+      environment: { HOME: '/nonexistent', ...environment },
+      interrupted: () => AbortSignal.abort(),
+    },
   );
   return out;
 }
@@ -60,7 +65,15 @@ test('each answer has its exit code, and the same first line and colour in the t
     ['provisional', 'Provisional: .* doubts is missing', 'doubt', 33, [0, 6], token, null],
     ['inDoubt', 'In doubt: the key .* reported stolen', 'bad', 31, [6, 6], token, stolen],
     ['no', 'No: no registered time-stamping unit', 'bad', 31, [6, 6], makeToken(stranger), clean],
-    ['notShown', 'Not shown: .*not judged: this algorithm', 'doubt', 33, [6, 6], makeToken(stranger, { hash: 'sha1' }), clean],
+    [
+      'notShown',
+      'Not shown: .*not judged: this algorithm',
+      'doubt',
+      33,
+      [6, 6],
+      makeToken(stranger, { hash: 'sha1' }),
+      clean,
+    ],
     ['notShown', 'Not shown: .*PDF', 'doubt', 33, [6, 6], bytesOf('%PDF-1.7\n'), clean],
     ['altered', 'Altered: the signature of the token is wrong', 'bad', 31, [4, 4], forged, clean],
   ] as const) {
@@ -94,9 +107,15 @@ test('a receipt is judged with the doubts file beside it, and cert show lists br
   const receipt = file('audit.receipt', await receiptFromLog(tsa.log(), tsa.device, 1));
   const verify = (...args: readonly string[]) =>
     taactl(['cert', 'verify', ...args, '--genesis', file('genesis', tsa.genesisFile)]);
-  t.regex((await verify(receipt)).out, /^Provisional: the certificate is genuine, and audit 1 was passed, but/);
+  t.regex(
+    (await verify(receipt)).out,
+    /^Provisional: the certificate is genuine, and audit 1 was passed, but/,
+  );
   t.is((await verify(receipt, '--final')).code, 6);
-  t.regex((await verify(file('clean', await tsa.doubtsFile()), receipt, '--final')).out, /^Yes: the certificate/);
+  t.regex(
+    (await verify(file('clean', await tsa.doubtsFile()), receipt, '--final')).out,
+    /^Yes: the certificate/,
+  );
   thefts.deviceKey(tsa);
   const doubts = await tsa.doubtsFile();
   const beside = file('audit.doubts', doubts);
@@ -110,7 +129,10 @@ test('a receipt is judged with the doubts file beside it, and cert show lists br
   });
   const bracket = file('case.bracket', withDoubt(await bracketOf(tsa), doubts, { token }, tsa.trust));
   const shown = await taactl(['cert', 'show', bracket]);
-  t.regex(shown.out, /^bracket .*\naudit +1 of [^]*\naudit +2 of [^]*\nrecord .*audit 3 [^]*\ntime-stamping unit +CN=/);
+  t.regex(
+    shown.out,
+    /^bracket .*\naudit +1 of [^]*\naudit +2 of [^]*\nrecord .*audit 3 [^]*\ntime-stamping unit +CN=/,
+  );
   for (const ran of [shown, await taactl(['cert', 'show', beside]), await verify(beside)])
     t.regex(ran.out, /^doubt +Record \d+: the key of the device was reported stolen/m, ran.err);
   for (const ran of [
@@ -131,10 +153,18 @@ async function served(t: ExecutionContext, world: TwoSubscribers, doubts: Uint8A
   admin.status = () => status;
   const file = folderOf(t);
   const { chain, key, trustAnchors: ca } = pki.material('auditor', 'auditor');
-  const pems = (all: readonly Uint8Array[]): string => all.map((der) => encodePem('CERTIFICATE', der)).join('');
+  const pems = (all: readonly Uint8Array[]): string =>
+    all.map((der) => encodePem('CERTIFICATE', der)).join('');
   const context = [
     ...['--endpoints', `n1=127.0.0.1:${started.servers.ports.administration}`],
-    ...['--ca', file('ca.crt', pems(ca)), '--cert', file('own.crt', pems(chain)), '--key', file('own.key', key)],
+    ...[
+      '--ca',
+      file('ca.crt', pems(ca)),
+      '--cert',
+      file('own.crt', pems(chain)),
+      '--key',
+      file('own.key', key),
+    ],
   ];
   const cert = (...args: readonly string[]) => taactl(['cert', ...args, ...context]);
   const offline = (...args: readonly string[]) =>
@@ -158,7 +188,11 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
 
   t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('audit'))).code, 0);
   file('audit.receipt', await receiptFromLog(world.log(), world.device, 1));
-  t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('audit'))).code, 0, 'it replaces a doubts file');
+  t.is(
+    (await cert('get', 'tsa1', '--doubts-only', '--out', file('audit'))).code,
+    0,
+    'it replaces a doubts file',
+  );
   file('letter.doubts', 'my doubts about this TSA');
   t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('letter'))).code, 2, 'and nothing else');
   const later = await cert('show', file('audit.receipt'), '--later');
@@ -171,13 +205,16 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
     const page = textOf(evidenceView(shown, world.device, () => undefined, 'en'));
     t.true(page.includes(line.replace('. TSA ', '.TSA ')), page);
     const [bracket, list] = [await ask(api.evidenceFile, moment), await ask(api.doubtsFile, moment)];
-    t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, Buffer.from(doubts));
+    t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, doubts);
     t.is(list.name, bracket.name.replace('.bracket', '.doubts'));
   }
 });
 
 test('a cluster below version 7 has no doubts file: cert get says so, and still tells what its log knows', async (t) => {
-  for (const [isStolen, code, start] of [[false, 0, /^Provisional: /], [true, 6, /^In doubt: /]] as const) {
+  for (const [isStolen, code, start] of [
+    [false, 0, /^Provisional: /],
+    [true, 6, /^In doubt: /],
+  ] as const) {
     const world = audited(new TwoSubscribers(6));
     if (isStolen) thefts.nodeKey(world);
     const { file, cert, offline, console } = await served(t, world, new Uint8Array(0));

@@ -8,7 +8,8 @@ import { AuditedDevice, DAY } from './audited-device.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');
-const write = (name: string, bytes: Uint8Array): void => writeFileSync(join(directory, name), bytes, { flag: 'wx' });
+const write = (name: string, bytes: Uint8Array): void =>
+  writeFileSync(join(directory, name), bytes, { flag: 'wx' });
 
 const tsa = audited(new AuditedDevice(7));
 thefts.unitKey(tsa);

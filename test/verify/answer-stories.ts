@@ -50,7 +50,12 @@ export const thefts = {
 export function reportClockFault({ cluster }: AuditedDevice, node: string): void {
   const now = taiNs(cluster.now);
   const clock = { earliest: now, best: now, latest: now, epoch: 1, samples: 1, rhoPpb: 1, taiMinusUtc: 37 };
-  cluster.propose(node, { kind: 'clockTransition', from: 'synchronised', to: 'disrupted', clock: { ...clock, leap: 'none', unmonitored: false, peers: 'unknown' } });
+  cluster.propose(node, {
+    kind: 'clockTransition',
+    from: 'synchronised',
+    to: 'disrupted',
+    clock: { ...clock, leap: 'none', unmonitored: false, peers: 'unknown' },
+  });
 }
 
 export const withCertificateLife = (tsa: AuditedDevice, life: bigint): void =>

@@ -28,7 +28,16 @@ import {
 } from '../../src/verify/index.js';
 import { hasGap } from '../../src/verify/moment-evidence.js';
 import { clusterId, runOf, S } from '../authority/cluster.js';
-import { audited, bracketOf, made, reportClockFault, SINCE, thefts, token, withCertificateLife } from './answer-stories.js';
+import {
+  audited,
+  bracketOf,
+  made,
+  reportClockFault,
+  SINCE,
+  thefts,
+  token,
+  withCertificateLife,
+} from './answer-stories.js';
 import { AuditedDevice, DAY, instant, LEASE } from './audited-device.js';
 import { fixture } from './fixtures.js';
 import { makeToken } from './token-maker.js';
@@ -104,7 +113,10 @@ test('a theft after the moment leaves it alone, and a faulty clock concerns only
     steal(tsa, taiNs(made.latest + DAY));
     t.like(judge(tsa, [await bracketOf(tsa), await tsa.doubtsFile()]), { answer: 'yes' });
   }
-  for (const [node, answer] of [['n1', 'inDoubt'], ['n2', 'yes']] as const) {
+  for (const [node, answer] of [
+    ['n1', 'inDoubt'],
+    ['n2', 'yes'],
+  ] as const) {
     const tsa = audited(new AuditedDevice(7), (story) => reportClockFault(story, node));
     t.like(await answerAt(tsa, made.earliest), { answer }, node);
   }
@@ -121,7 +133,10 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   t.like(judge(tsa, [encodeBracket({ ...held, doubts: undefined })]), { answer: 'provisional' });
   const refusal = (...files: readonly Uint8Array[]) => judgeMoment(files, { token }, tsa.trust, nodeVerifier);
   const fields = decode(bracket) as CborMap;
-  for (const changed of [new Map([...fields, ['v', 1]]), new Map([...fields].filter(([key]) => key !== 'doubts'))])
+  for (const changed of [
+    new Map([...fields, ['v', 1]]),
+    new Map([...fields].filter(([key]) => key !== 'doubts')),
+  ])
     t.like(refusal(encode(changed)), { codes: ['RECEIPT_UNREADABLE'] });
   const file = decodeDoubtsFile(doubts);
   for (const own of [clean.own, file.common])
@@ -190,7 +205,10 @@ test('whoever handed over the bracket of an earlier moment chose the answer for 
   const chosen = judge(tsa, [earlier, await tsa.doubtsFile()], asked);
   t.like(chosen, { answer: 'provisional', missing: ['nextAudit', 'settlement'] });
   t.like(describeMoment(chosen), { tone: 'doubt' });
-  t.regex(describeMoment(chosen).title.en, /^Provisional: .* but the next audit and the settlement are missing\.$/);
+  t.regex(
+    describeMoment(chosen).title.en,
+    /^Provisional: .* but the next audit and the settlement are missing\.$/,
+  );
   t.like(await answerAt(tsa, asked.at.earliest), { answer: 'no', failure: { sequence: 3 } });
 });
 
@@ -218,7 +236,10 @@ test('leaving audits out gives "not shown", never a no that the log contradicts'
     tsa.wait(100n * S);
     tsa.audit();
   }
-  const receipts = [await receiptFromLog(tsa.log(), tsa.device, 1), await receiptFromLog(tsa.log(), tsa.device, 6)];
+  const receipts = [
+    await receiptFromLog(tsa.log(), tsa.device, 1),
+    await receiptFromLog(tsa.log(), tsa.device, 6),
+  ];
   for (const files of [receipts, receipts.slice(0, 1)])
     t.like(judge(tsa, files, instant(first + 250n * S)), { answer: 'notShown', covered: false });
 });
@@ -230,10 +251,12 @@ test('only a wrong signature is "altered"; an algorithm that is not judged is "n
   t.is(answer(token.with(token.length - 1, (token.at(-1) ?? 0) ^ 1)), 'altered');
   t.is(answer(makeToken(generateKey('ecdsa-p256'))), 'no');
   t.is(answer(makeToken(generateKey('ecdsa-p256'), { hash: 'sha1' })), 'notShown');
-  t.deepEqual(
-    [['TOKEN_ALTERED'], ['NOT_IN_LOG'], ['TOKEN_UNREADABLE'], ['OTHER_LOG']].map(answerOfRefusal),
-    ['altered', 'altered', 'notShown', null],
-  );
+  t.deepEqual([['TOKEN_ALTERED'], ['NOT_IN_LOG'], ['TOKEN_UNREADABLE'], ['OTHER_LOG']].map(answerOfRefusal), [
+    'altered',
+    'altered',
+    'notShown',
+    null,
+  ]);
 });
 
 test('a recovery puts the lost period in doubt, and is the only place where the numbers of audits jump', async (t) => {
@@ -251,7 +274,11 @@ test('a recovery puts the lost period in doubt, and is the only place where the 
   tsa.wait(3n * DAY);
   tsa.audit();
   const beyond = await answerAt(tsa, lost + 600n * S);
-  t.like(beyond, { answer: 'inDoubt', clock: { because: 'RECOVERY_BETWEEN' }, before: { statement: { sequence: 2 } } });
+  t.like(beyond, {
+    answer: 'inDoubt',
+    clock: { because: 'RECOVERY_BETWEEN' },
+    before: { statement: { sequence: 2 } },
+  });
   t.true((beyond.after?.statement.sequence ?? 0) > 1_000_000);
   t.like(await answerAt(tsa, lost + 10n * S), { answer: 'inDoubt', clock: { by: 'lease' } });
   for (const time of [first + 10n * S, again + 10n * S]) t.like(await answerAt(tsa, time), { answer: 'yes' });

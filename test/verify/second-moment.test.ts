@@ -92,7 +92,12 @@ for (const [title, between] of Object.entries({ ...stories, ...lateStories, ...d
     };
     const moments = [-10n, 10n, 90n, 190n, 250n, 370n, 90_000n].map((seconds) => first + seconds * S);
     const [asked, doubts] = [instant(first + 10n * S), await tsa.doubtsFile()];
-    const bracket = withDoubt(await bracketFromLog(tsa.log(), tsa.device, asked.at), doubts, asked, tsa.trust);
+    const bracket = withDoubt(
+      await bracketFromLog(tsa.log(), tsa.device, asked.at),
+      doubts,
+      asked,
+      tsa.trust,
+    );
     const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
     const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
     const { stdout, stderr } = await promisify(execFile)(
