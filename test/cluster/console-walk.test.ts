@@ -223,7 +223,8 @@ test.serial('a subscriber sees its own TSA, the evidence of its failure, and no 
   await open(page, 'tsas');
   await follow(page, 'tsa-wrong');
   await page.locator('tr', { hasText: 'Failed' }).getByText('Evidence').first().click();
-  await sees(page, 'Its clock was not vouched for');
+  await sees(page, 'Was the clock vouched for?');
+  await sees(page, 'No: audit');
   await isUsable(t, page);
 });
 
