@@ -12,7 +12,7 @@ import { usageError } from './outcome.js';
 import type { Json } from './output.js';
 import { requireNoGaps } from './policy-gaps.js';
 import { policyIn } from './policy.js';
-import { print, printFields, required, resolveFlags, wholeNumber } from './settings.js';
+import { print, printFields, required, resolveFlags, wholeNumber, type Session } from './settings.js';
 import { renderFields } from './table.js';
 import { readFileOf } from './trust.js';
 import { command, flag, group, needed, optional } from './options.js';
@@ -26,9 +26,23 @@ async function protection(flag: string, file: string | undefined, lab: boolean):
   if (file === undefined) {
     throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may say --lab instead`);
   }
-  const { readNewPassphrase, readPassphrase } = await import('../../src/pki/key-store.js');
-  // The key of the authority exists already; every other passphrase here protects a new key.
-  return flag === '--authority-passphrase-file' ? readPassphrase(file) : readNewPassphrase(file);
+  const { readPassphrase } = await import('../../src/operator/credentials.js');
+  return readPassphrase(file);
+}
+
+/** For a key that is about to be made. A weak passphrase is not refused, because scripts of earlier releases may use one. */
+async function newProtection(
+  { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
+  session: Session,
+): Promise<Uint8Array | null> {
+  const passphrase = await protection('--passphrase-file', passphraseFile, lab);
+  const { weaknessOf } = await import('../../src/pki/passphrase.js');
+  const weakness = passphrase === null ? null : weaknessOf(passphrase);
+  if (weakness !== null)
+    session.stderr.write(
+      `taactl: warning: the passphrase in ${passphraseFile} is weak: ${weakness}. Make the key again with a random one (head -c 32 /dev/urandom | base64)\n`,
+    );
+  return passphrase;
 }
 
 const init = command(
@@ -42,7 +56,7 @@ const init = command(
       .option('years', { type: 'number', default: 10, describe: 'validity' })
       .option('lab', inTheClear),
   async (flags, session) => {
-    const passphrase = await protection('--passphrase-file', flags.passphraseFile, flags.lab);
+    const passphrase = await newProtection(flags, session);
     const { initAuthority } = await import('../../src/operator/issuing.js');
     const made = initAuthority({
       directory: flags.out,
@@ -98,9 +112,7 @@ const issue = command(
       flags.authorityPassphraseFile,
       flags.lab,
     );
-    const passphrase = isMadeHere
-      ? await protection('--passphrase-file', flags.passphraseFile, flags.lab)
-      : null;
+    const passphrase = isMadeHere ? await newProtection(flags, session) : null;
     const issuing = await import('../../src/operator/issuing.js');
     const { formatIdentity } = await import('../../src/verify/identity.js');
     const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
@@ -141,7 +153,7 @@ const importKey = command(
       .option('out', needed('directory for the two files'))
       .option('lab', inTheClear),
   async (flags, session) => {
-    const passphrase = await protection('--passphrase-file', flags.passphraseFile, flags.lab);
+    const passphrase = await newProtection(flags, session);
     const { readPassphrase } = await import('../../src/operator/credentials.js');
     const { importPkcs12 } = await import('../../src/operator/pkcs12-import.js');
     const filePassphrase = readPassphrase(flags.importPassphraseFile);
@@ -317,8 +329,7 @@ const renewIssuing = command(
     const ofAuthority = '--authority-passphrase-file';
     const authorityPassphrase = await protection(ofAuthority, flags.authorityPassphraseFile, flags.lab);
     const { publicKey } = flags;
-    const passphrase =
-      publicKey === undefined ? await protection('--passphrase-file', flags.passphraseFile, flags.lab) : null;
+    const passphrase = publicKey === undefined ? await newProtection(flags, session) : null;
     const { key, ...files } = issuing.issueIssuer({
       authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase),
       identity: { clusterId: flags.cluster, role: 'node', name: flags.name },

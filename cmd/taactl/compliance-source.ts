@@ -4,13 +4,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Evidence } from '../../src/auditor/export-writing.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { factsOf, type ClusterFacts } from '../../src/compliance/core/cluster-facts.js';
-import type { FindRecords } from '../../src/compliance/gather.js';
+import { historiesIn, withFilingDays } from '../../src/compliance/core/entry-history.js';
+import { gather, type FindRecords } from '../../src/compliance/gather.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { fetchSalted } from '../../src/operator/documents.js';
 import { LogReader } from '../../src/operator/log-reader.js';
 import { drillDaysIn } from '../../src/register/drills.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
-import { entriesIn } from './register-entries.js';
+import { entriesIn, type KnownEntry } from './register-entries.js';
 import { withConnection, type GlobalFlags, type Session } from './settings.js';
 
 export interface Source {
@@ -33,13 +34,21 @@ export async function sourceAt(connection: Connection): Promise<Source> {
   const log = new LogReader(connection);
   const facts = await factsAt(connection);
   // After the state, so that the log has every record that the state names.
-  const end = await log.size();
-  return {
-    facts,
-    find: (question) => patiently(() => log.find({ ...question, end, newest: true })),
-    evidence: () => evidenceAt(connection, log),
-  };
+  return { facts, find: await recordFinder(log), evidence: () => evidenceAt(connection, log) };
 }
+
+/** Answers from the log as far as it goes now. */
+export async function recordFinder(log: LogReader): Promise<FindRecords> {
+  const end = await log.size();
+  return (question) => patiently(() => log.find({ ...question, end, newest: question.oldest !== true }));
+}
+
+/** Adds the days on which their documents were filed, which limit how long they are valid. */
+export const withFiling = async (
+  connection: Connection,
+  entries: readonly KnownEntry[],
+): Promise<readonly KnownEntry[]> =>
+  withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
 
 const PAUSE_MS = 250;
 
@@ -85,10 +94,11 @@ async function factsAt(connection: Connection): Promise<ClusterFacts> {
       drillDays: drillDaysIn(policy.drillDays),
     },
     people: people.value.people,
-    devices: clients.value.clients.map(({ device, subscriber, stopped, policy: own }) => ({
+    devices: clients.value.clients.map(({ device, subscriber, stopped, held, policy: own }) => ({
       id: device,
       subscriber,
       stopped,
+      held,
       limit: BigInt(own?.limitNs ?? 0),
       lease: BigInt(own?.leaseNs ?? 0),
     })),
@@ -119,12 +129,13 @@ async function evidenceAt(connection: Connection, log: LogReader): Promise<Evide
 async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
   const { withDirectoryLog } = await import('../../src/auditor/directory-log.js');
   const { CopiedHistory } = await import('../../src/auditor/copied-history.js');
+  const { keptSizes } = await import('../../src/auditor/copied-documents.js');
   return withDirectoryLog(path, async (log) => {
     const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
     const named = log.authority.register().documents;
     try {
       return await work({
-        facts: factsOf(log.authority, log.genesis.lab),
+        facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
         find: (question) => history.newest(question),
         evidence: async () => ({
           ...log,

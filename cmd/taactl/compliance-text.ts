@@ -1,10 +1,17 @@
 /** The table of the criteria for a terminal. */
 
 import { posixLabel } from '../../src/base/calendar.js';
-import type { Colour, Finding, Language } from '../../src/compliance/core/finding.js';
+import {
+  bases,
+  basisWords,
+  type Colour,
+  type Finding,
+  type Language,
+} from '../../src/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
+  greenBy,
   rowsOf,
   tasksOf,
   type JudgedRow,
@@ -19,11 +26,17 @@ const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (co
 const evidenceOf = ({ entries, records }: Finding): string =>
   [...entries.map((number) => `entry ${number}`), ...records.map((leaf) => `leaf ${leaf}`)].join(', ');
 
+const basisOf = ({ basis, signers }: Finding, language: Language): string =>
+  basis === null
+    ? ''
+    : `${basisWords[basis].name[language]}${signers.length === 0 ? '' : ` (${signers.join(', ')})`}`;
+
 const lines = (texts: readonly string[]): string => texts.map((text) => `${printable(text)}\n`).join('');
 
 const summaryOf = (table: Table, language: Language): readonly string[] => [
   `${table.title[language]}: ${countOf(table, 'green')} green, ${countOf(table, 'amber')} amber, ${countOf(table, 'red')} red`,
-  `${table.cluster}${table.laboratory ? ' (a laboratory)' : ''}, as of ${posixLabel(table.time)}, ${table.size} records`,
+  `${table.cluster}${table.laboratory ? ' (a laboratory)' : ''}, ${table.time > 0 ? `as of ${posixLabel(table.time)}` : 'which has no time yet'}, ${table.size} records`,
+  `Green rows, by their weakest evidence: ${bases.map((basis) => `${greenBy(table, basis)} ${basisWords[basis].meaning.en}`).join(', ')}`,
 ];
 
 /** Of each row the first evidence; all of it is one command away. */
@@ -44,7 +57,8 @@ export function overviewOf(table: Table, language: Language): string {
         title: site ?? 'TAA',
         value: (row: JudgedRow) => shown(colourAt(row, site)),
       })),
-      { title: 'evidence', value: firstEvidence },
+      { title: 'basis', value: ({ basis }) => (basis === null ? '-' : basisWords[basis].name[language]) },
+      { title: 'evidence', detail: true, value: firstEvidence },
     ],
     rowsOf(table),
   );
@@ -87,7 +101,9 @@ export const detailsOf = (table: Table, language: Language): string =>
     rowsOf(table).flatMap(({ id, title, colour, findings }) => [
       `${id}  ${title[language]}: ${shown(colour)}`,
       ...findings.flatMap((found) => {
-        const evidence = evidenceOf(found);
+        const evidence = [basisOf(found, language), evidenceOf(found)]
+          .filter((part) => part !== '')
+          .join(': ');
         return [
           `  ${shown(found.colour).padEnd(5)}  ${found.says[language]}${evidence === '' ? '' : ` [${evidence}]`}`,
           ...found.remedy.map((line) => `           ${line}`),

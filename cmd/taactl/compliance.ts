@@ -34,7 +34,11 @@ async function withTable<T>(
   const { gatherTable } = await import('../../src/compliance/gather.js');
   return withSource(flags, session, async (source) => {
     const table = await gatherTable(scheme, source.facts, source.find);
-    if (flags.dataDir === undefined && Date.now() / 1000 - table.time > HOUR)
+    if (table.time === 0)
+      session.stderr.write(
+        'taactl: the cluster has no time yet, because no clock has synchronised; taactl status says why\n',
+      );
+    else if (flags.dataDir === undefined && Date.now() / 1000 - table.time > HOUR)
       session.stderr.write(
         `taactl: the log ends at ${posixLabel(table.time)}, and so does this table; taactl status says why\n`,
       );
@@ -115,11 +119,8 @@ const exportCommand = command(
     if (folder === '' || (there !== undefined && (!there.isDirectory() || readdirSync(folder).length > 0)))
       throw usageError(`${JSON.stringify(folder)} is not an empty directory; name a new one`);
     const { writeExport } = await import('../../src/auditor/export-writing.js');
-    const written = await withTable(
-      flags,
-      session,
-      schemes[flags.scheme],
-      async (table, { facts, evidence }) => writeExport(folder, table, facts.entries, await evidence()),
+    const written = await withTable(flags, session, schemes[flags.scheme], async (table, { evidence }) =>
+      writeExport(folder, table, await evidence()),
     );
     printFields(session, flags, { folder, ...written });
     if (flags.output === 'table' || flags.output === 'wide')

@@ -108,7 +108,9 @@ async function incidentsAmong(
 async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
   const { facts, find } = await sourceAt(connection);
   const table = await gatherTable(schemes['japan-taa'], facts, find);
-  const shown = ({ colour, says, remedy, records, entries }: Finding): api.Finding => ({
+  const shown = ({ colour, says, remedy, records, entries, basis, signers }: Finding): api.Finding => ({
+    basis,
+    signers,
     colour,
     says,
     remedy,
@@ -124,6 +126,7 @@ async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
         id: row.id,
         title: row.title,
         colour: row.colour,
+        basis: row.basis,
         findings: row.findings.map(shown),
       })),
     })),

@@ -8,7 +8,9 @@ import type { Order } from '../../src/authority/orders/index.js';
 import { bytesOf } from '../../src/base/bytes.js';
 import type { Document } from '../../src/operator/documents.js';
 import { signAndSubmit, type Committed } from '../../src/operator/ordering.js';
+import { PASSED, protocolName } from '../../src/register/drills.js';
 import type { EntryKind } from '../../src/register/kinds.js';
+import { taiFromDate } from '../../src/time/leap-table.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { documentMaker, sendAll, textsDocument } from './entry-options.js';
 import { requireVersion } from './orders.js';
@@ -133,6 +135,9 @@ function nullIfPassing(error: unknown): null {
   throw error;
 }
 
+/** Only this command sets `since` of a drill: by that, the table of the criteria tells a drill that was run from one that was declared. */
+const runMark = () => ({ since: taiFromDate(Date.now()) });
+
 type Make = (bytes: Uint8Array) => Document;
 
 /** Null: the order waits for approvals. */
@@ -142,7 +147,7 @@ async function opened(
   make: Make,
 ): Promise<KnownEntry | null> {
   const texts = textsDocument({ title, people: '', note: '', files: [] }, make);
-  const fields = { sites, responsible: holding.credentials.person.name, texts: texts.hash };
+  const fields = { sites, responsible: holding.credentials.person.name, texts: texts.hash, ...runMark() };
   const order: Order = { command: 'openEntry', entries: [{ kind, fields }] };
   await requireVersion(holding.connection, order);
   await sendAll(holding, [texts]);
@@ -169,14 +174,11 @@ async function attach(
   const entry = await withTexts(holding, await entryNumbered(holding, number));
   const { kind, changed: after, title, people, note } = entry;
   const file = make(bytesOf(`${protocol.join('\n')}\n`));
-  const all = [
-    ...keptDocuments(entry),
-    { hash: file.hash, name: `protocol-${entry.documents.length + 1}.txt` },
-  ];
+  const all = [...keptDocuments(entry), { hash: file.hash, name: protocolName(entry.documents.length + 1) }];
   const texts = textsDocument({ title, people, note, files: all.map(({ name }) => name) }, make);
   await sendAll(holding, [file, texts]);
   const day = stage === 'held' ? { from: today() } : {};
-  const change = { ...day, documents: all.map(({ hash }) => hash), texts: texts.hash };
+  const change = { ...day, ...runMark(), documents: all.map(({ hash }) => hash), texts: texts.hash };
   return holding.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
 }
 
@@ -189,6 +191,6 @@ async function finish(
 ): Promise<boolean> {
   const { leaf: after, waiting } = await attach(holding, entry, 'held', protocol, make);
   if (waiting !== null) return false;
-  const closing = { entry, kind, after, outcome: 'done', reason: 'the drill passed' } as const;
+  const closing = { entry, kind, after, outcome: 'done', reason: PASSED } as const;
   return (await holding.order({ command: 'closeEntry', ...closing })).waiting === null;
 }

@@ -1,5 +1,6 @@
 /** `taactl practice …`: the TAA policy (運用規程), which a TAA writes, publishes, and keeps true. `taactl policy` is what nodes enforce. */
 
+import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { dayText } from '../../src/files/written-day.js';
 import type { Version } from '../../src/practice/version.js';
@@ -183,10 +184,39 @@ const diff = command(
     }),
 );
 
+/**
+ * A file there that is the page of some version is kept or replaced, so that a directory that is being served can be brought up to date.
+ * Any other file is somebody's work, and is not overwritten.
+ */
+async function writePages(
+  to: string,
+  pages: readonly { name: string; contents: Uint8Array }[],
+): Promise<readonly string[]> {
+  const { refuseExisting, writeTogether } = await import('../../src/operator/new-files.js');
+  const placed = pages.map(({ name, contents }) => ({ file: join(to, name), contents }));
+  const isOurs = (file: string): boolean => {
+    const there = existsSync(file) && statSync(file).isFile() ? readFileSync(file) : null;
+    return pages.some(({ contents }) => there?.equals(contents));
+  };
+  const [earlier, fresh] = [
+    placed.filter(({ file }) => isOurs(file)),
+    placed.filter(({ file }) => !isOurs(file)),
+  ];
+  refuseExisting(fresh.map(({ file }) => file));
+  writeTogether(fresh, to);
+  for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {
+    // The web server must never see half a page.
+    rmSync(`${file}.new`, { force: true });
+    writeTogether([{ file: `${file}.new`, contents }]);
+    renameSync(`${file}.new`, file);
+  }
+  return placed.map(({ file }) => file).sort();
+}
+
 const exportCommand = command(
   'export',
   'write the pages for a web server: index.html is the newest version, and the earlier ones lie beside it',
-  (sub) => sub.option('out', out),
+  (sub) => sub.option('out', needed('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { versionsIn } = await import('./practice-versions.js');
@@ -198,7 +228,7 @@ const exportCommand = command(
         pages.push({ name: pageName(number), contents: await fetchDocument(connected.connection, page) });
       const index = pages.slice(0, 1).map(({ contents }) => ({ name: 'index.html', contents }));
       const next = `Serve them unchanged at ${printable(versions[0].url)}`;
-      printFiles(session, flags, await writeFiles(flags.out, [...index, ...pages]), next);
+      printFiles(session, flags, await writePages(flags.out, [...pages, ...index]), next);
     }),
 );
 

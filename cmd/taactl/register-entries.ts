@@ -18,6 +18,8 @@ export interface KnownEntry extends Entry {
   /** Names of its documents, in their order; empty for one that is not known. */
   readonly files: readonly string[];
   readonly erased: readonly boolean[];
+  /** In bytes; 0 for one that the node does not have, or if its program is too old to say. */
+  readonly sizes: readonly number[];
   readonly textsMissing: boolean;
 }
 
@@ -64,6 +66,7 @@ function known(entry: RegisterEntry__Output): KnownEntry {
     note: entry.note,
     files: entry.documents.map(({ name }) => name),
     erased: entry.documents.map(({ erased }) => erased),
+    sizes: entry.documents.map(({ size }) => Number(size)),
     textsMissing: entry.textsMissing,
   };
 }

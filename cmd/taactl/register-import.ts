@@ -22,6 +22,7 @@ import {
 } from './entry-options.js';
 import { submitOrder } from './orders.js';
 import { entriesIn } from './register-entries.js';
+import { warnOfFiles } from './register-files.js';
 import { faultAt, rowsIn, type Row } from './register-list-file.js';
 import { numbersIn } from './register-steps.js';
 import { command, flag, needed, withDryRun } from './options.js';
@@ -168,6 +169,10 @@ export const importCommand = command(
     if (rows.length === 0 || rows.length > MAX_OPENED)
       throw usageError(`${flags.list} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
     const ready = rows.map((row) => readyEntry(flags.list, row, make));
+    warnOfFiles(
+      session,
+      ready.map(({ listed, files }) => ({ kind: listed.kind, files })),
+    );
     if (flags.check) {
       session.stdout.write(`${ready.length} entries can be imported\n`);
       return;

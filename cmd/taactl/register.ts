@@ -5,8 +5,8 @@
 import type { Order } from '../../src/authority/orders/index.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { dayText } from '../../src/files/written-day.js';
-import type { DrillDays } from '../../src/register/drills.js';
-import { ELSEWHERE, outcomes } from '../../src/register/entry.js';
+import { isDrill, type DrillDays } from '../../src/register/drills.js';
+import { ELSEWHERE, outcomes, type Entry } from '../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../src/register/kinds.js';
 import { kindNamed, NOT_BY_HAND } from '../../src/register/entry-list.js';
 import { lacksOf, lastDay, standingOf } from '../../src/register/standing.js';
@@ -35,9 +35,10 @@ import {
   withTexts,
   type KnownEntry,
 } from './register-entries.js';
+import { warnOfFiles } from './register-files.js';
 import { importCommand } from './register-import.js';
 import { numbersIn } from './register-steps.js';
-import { print, withConnection, type Connected } from './settings.js';
+import { print, withConnection, type Connected, type Session } from './settings.js';
 import { renderFields, renderTable } from './table.js';
 
 const number = {
@@ -121,6 +122,7 @@ const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
       hash: hexOf(hash),
       name: entry.files[n] ?? '',
       erased: entry.erased[n] === true,
+      size: entry.sizes[n] ?? 0,
     })),
     texts: entry.texts === null ? null : hexOf(entry.texts),
     opened: String(entry.opened),
@@ -145,14 +147,15 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
-      const entries = (await entriesOf(connected)).filter(
+      const { withFiling } = await import('./compliance-source.js');
+      const entries = (await withFiling(connected.connection, await entriesOf(connected))).filter(
         (entry) =>
           (flags.all || entry.closed === null) &&
           (kind === null || entry.kind === kind) &&
           (flags.site === undefined || entry.sites.includes(flags.site)),
       );
       const drillDays = await drillDaysAt(connected);
-      const urgency = ['expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
+      const urgency = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
       const rank = (entry: KnownEntry): number => urgency.indexOf(standingOf(entry, today(), drillDays));
       const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
       print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
@@ -186,7 +189,9 @@ const show = command(
   (sub) => sub.positional('number', number),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const entry = await entryNumbered(connected, flags.number);
+      const { withFiling } = await import('./compliance-source.js');
+      const listed = await entryNumbered(connected, flags.number);
+      const [entry = listed] = await withFiling(connected.connection, [listed]);
       const { stepsOf } = await import('./register-steps.js');
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await drillDaysAt(connected);
@@ -242,6 +247,18 @@ async function namesIn(
   return { named, people: who?.people };
 }
 
+/** Says what the table of the criteria will make of these fields. @throws CliError usage */
+function checkDays(session: Session, entry: Pick<Entry, 'kind' | 'from' | 'until'>, flags: EntryFlags): void {
+  const { kind, from, until } = entry;
+  const { days } = entryKinds[kind];
+  if (isDrill(kind) && flags.since !== undefined)
+    throw usageError('--since: only taactl drill says when a drill was run; give its day as --from');
+  if (days !== null && flags.until !== undefined && until !== null && until > (from ?? today()) + days)
+    session.stderr.write(
+      `taactl: warning: a ${kind} is valid for at most ${days} days, whatever --until says\n`,
+    );
+}
+
 const open = command(
   'open <kind>',
   'open an entry: a document, an incident, an audit, a drill …',
@@ -257,8 +274,10 @@ const open = command(
     const fields = plainFields(flags);
     if (entryKinds[kind].each === 'site' && flags.site === undefined)
       throw usageError(`a ${kind} belongs to a site; give --site`);
+    checkDays(session, { kind, from: null, until: null, ...fields }, flags);
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
+    warnOfFiles(session, [{ kind, files }]);
     await submitOrder(
       flags,
       session,
@@ -302,6 +321,8 @@ const change = command(
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     await submitOrder(flags, session, async (connected) => {
       const entry = await withTexts(connected, await entryNumbered(connected, flags.number));
+      checkDays(session, { ...entry, ...plainFields(flags) }, flags);
+      warnOfFiles(session, [{ kind: entry.kind, files }]);
       const { named, people } = await namesIn(connected, entry.kind, flags);
       const all = files.length === 0 ? null : [...keptDocuments(entry), ...files];
       const says = {

@@ -27,8 +27,8 @@ export interface DiagramNode {
 export interface DiagramClient {
   readonly device: string;
   readonly subscriber: string;
-  /** Nodes with a live session of this device. */
-  readonly connectedTo: readonly string[];
+  /** Nodes with a live session of this device. Null: not known, so every node that can audit it is drawn. */
+  readonly connectedTo: readonly string[] | null;
   readonly stopped: boolean;
 }
 
@@ -86,7 +86,10 @@ export function clockDiagram(input: ClockDiagramInput): string {
     ...sources.map((source) => sourceBox(source, placedSources.get(keyOf(source)))),
     ...input.nodes.map((node) => nodeBox(node, sites.nodes.get(node.node))),
     ...clientBoxes(input.clients, placedClients),
-    ...legend(bottom + 50),
+    ...legend(
+      bottom + 50,
+      input.clients.every(({ connectedTo }) => connectedTo !== null),
+    ),
   ];
   return document(WIDTH, bottom + 104, `Configuration of ${input.cluster}`, [], content);
 }
@@ -276,7 +279,8 @@ function clientBoxes(clients: readonly DiagramClient[], placed: ReadonlyMap<stri
   if (clients.length === 0) return [text(CLIENT.x, TOP + 48, 'none is registered', { size: 11, grey: true })];
   return clients.map((client) => {
     const { x, y, width, height } = placed.get(client.device) ?? { ...CLIENT, y: 0 };
-    const state = client.stopped ? 'stopped' : client.connectedTo.length > 0 ? 'connected' : 'not connected';
+    const session = client.connectedTo?.length === 0 ? 'not connected' : 'connected';
+    const state = client.stopped ? 'stopped' : client.connectedTo === null ? 'registered' : session;
     return element(
       'g',
       {},
@@ -295,7 +299,7 @@ function auditing(
 ): readonly Svg[] {
   return clients.flatMap(({ device, connectedTo }) =>
     nodes
-      .filter(({ node }) => connectedTo.includes(node))
+      .filter(({ node, kind }) => connectedTo?.includes(node) ?? kind === 'full')
       .flatMap(({ node }) => {
         const [from, to] = [placed.get(node), targets.get(device)];
         return from === undefined || to === undefined
@@ -305,7 +309,7 @@ function auditing(
   );
 }
 
-function legend(y: number): readonly Svg[] {
+function legend(y: number, showsSessions: boolean): readonly Svg[] {
   const rows: readonly (readonly [Svg, string])[] = [
     [line(0, -4, 46, -4, { width: 1.8, arrow: true }), 'reference: steers the clock; nothing else does'],
     [
@@ -318,7 +322,7 @@ function legend(y: number): readonly Svg[] {
     ],
     [
       line(0, -4, 46, -4, { width: 1, arrow: true }),
-      'distributes time to and audits the clock of a TSA (live session)',
+      `distributes time to and audits the clock of a TSA${showsSessions ? ' (live session)' : ''}`,
     ],
   ];
   return [

@@ -35,16 +35,21 @@ export class CopiedHistory {
   }
 
   /** Ascending. */
-  async newest({ filter, limit, start }: Question): Promise<readonly { index: number; leaf: Uint8Array }[]> {
+  async newest({
+    filter,
+    limit,
+    start,
+    oldest = false,
+  }: Question): Promise<readonly { index: number; leaf: Uint8Array }[]> {
     let found: readonly number[] = [];
-    const oldest = Math.floor(start / this.#length);
-    for (
-      let number = Math.ceil(this.#size / this.#length) - 1;
-      number >= oldest && found.length < limit;
-      number--
-    ) {
-      const leaves = (await this.#leavesIn(number, filter)).filter((leaf) => leaf >= start);
-      found = [...leaves.slice(-limit), ...found].slice(-limit);
+    const [first, last] = [Math.floor(start / this.#length), Math.ceil(this.#size / this.#length) - 1];
+    for (let read = 0; read <= last - first && found.length < limit; read++) {
+      const leaves = (await this.#leavesIn(oldest ? first + read : last - read, filter)).filter(
+        (leaf) => leaf >= start,
+      );
+      found = oldest
+        ? [...found, ...leaves.slice(0, limit)].slice(0, limit)
+        : [...leaves.slice(-limit), ...found].slice(-limit);
     }
     const records = [];
     for (const index of found) records.push({ index, leaf: await this.#leaf(index) });

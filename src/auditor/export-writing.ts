@@ -8,13 +8,16 @@ import { dirname, join } from 'node:path';
 import { bytesOf, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { EntryFacts } from '../compliance/core/cluster-facts.js';
-import { languages } from '../compliance/core/finding.js';
+import { dateOf, languages } from '../compliance/core/finding.js';
 import { encodeManifest, summaryOf } from '../compliance/core/manifest.js';
-import { pageNames, pageOf, type ExportedEntry } from '../compliance/core/page.js';
+import { pageNames, pageOf } from '../compliance/core/page.js';
+import { DIAGRAM, type ExportedEntry } from '../compliance/core/page-parts.js';
+import { isPaper } from '../compliance/core/remedies.js';
 import { rowsOf, type Table } from '../compliance/core/table.js';
 import { jsonOf } from '../compliance/core/table-json.js';
 import { decodeTexts } from '../register/texts.js';
 import { formatTlogProof } from '../verify/tlog-proof.js';
+import { clockDiagram, type ClockDiagramInput } from './clock-diagram.js';
 import { checkpointIn, provenLeaf, type ProofSource } from './leaf-proof.js';
 import { viewRecord } from './record-view.js';
 
@@ -60,21 +63,21 @@ class Folder {
 }
 
 /** @param root empty, or not there @throws RpcError, ProofError, errors of the file system */
-export async function writeExport(
-  root: string,
-  table: Table,
-  all: readonly EntryFacts[],
-  evidence: Evidence,
-) {
+export async function writeExport(root: string, table: Table, evidence: Evidence) {
   const folder = new Folder(root);
   const findings = rowsOf(table).flatMap((row) => row.findings);
   const named = new Set(findings.flatMap((found) => found.entries));
   const listed: ListedDocument[] = [];
   const entries = new Map<number, ExportedEntry>();
-  for (const entry of all.filter(({ number }) => named.has(number)))
+  const { facts, histories } = table.scene;
+  // The examiner sees all work, and not only the best of it: also drills that failed, and entries that were closed as mistakes.
+  for (const entry of facts.entries.filter(({ number, kind }) => named.has(number) || !isPaper(kind)))
     entries.set(entry.number, await writeEntry(folder, entry, evidence, listed));
+  const steps = [...entries.keys()].flatMap((number) => histories.get(number)?.steps ?? []);
   const leaves = new Set([
     ...findings.flatMap(({ records }) => records),
+    ...steps.flatMap(({ leaf, approvals }) => [leaf, ...approvals]),
+    ...table.reports.map(({ record }) => record.leaf),
     ...listed.map(({ record }) => Number(record)),
   ]);
   await writeRecords(
@@ -85,6 +88,7 @@ export async function writeExport(
   folder.write('genesis', evidence.genesis);
   folder.write('documents.json', jsonFile(listed));
   folder.write('table.json', jsonFile(jsonOf(table)));
+  folder.write(DIAGRAM, bytesOf(clockDiagram(diagramOf(table))));
   for (const language of languages)
     folder.write(pageNames[language], bytesOf(pageOf(table, entries, language)));
   const sums = [...folder.summaries].map(([path, summary]) => `${summary.slice(0, 64)}  ${path}\n`);
@@ -92,6 +96,30 @@ export async function writeExport(
   const manifest = encodeManifest(folder.summaries);
   folder.write(MANIFEST, manifest);
   return { records: leaves.size, documents: listed.length, fingerprint: hexOf(sha256(manifest)) };
+}
+
+/** From the daily reports, so that a copy of the log gives the same diagram. They say nothing of sessions, or of the state of a clock. */
+function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): ClockDiagramInput {
+  return {
+    cluster,
+    laboratory,
+    sourceName: facts.policy.sourceName,
+    nodes: facts.members.map(({ id, site, kind }) => {
+      const reported = reports.find(({ member }) => member.id === id);
+      const sources = (reported?.report.sources ?? []).map(({ name, address, role, authentication }) => ({
+        ...{ name, address, role, authenticated: authentication !== 'none' },
+        gives: role === 'reference' ? `${facts.policy.sourceName}, as configured` : 'time for comparison',
+      }));
+      const state = reported === undefined ? null : `as reported on ${dateOf(reported.record.time)}`;
+      return { node: id, site, kind, state, unmonitored: false, sources };
+    }),
+    clients: facts.devices.map(({ id, subscriber, stopped }) => ({
+      device: id,
+      subscriber,
+      stopped,
+      connectedTo: null,
+    })),
+  };
 }
 
 /** A name that every file system takes, and that leads nowhere else. Its end says what kind of file it is. */
@@ -114,12 +142,13 @@ async function writeEntry(
     const name = files[place] ?? String(place + 1);
     const document = entry.readers === 'team' ? null : await evidence.document(hash);
     const path = `documents/${entry.number}/${place + 1}-${harmless(name)}`;
-    documents.push({ name, path: document === null ? null : path });
+    const size = document?.bytes.length ?? entry.sizes[place] ?? 0;
+    documents.push({ name, path: document === null ? null : path, size, hash: hexOf(hash) });
     if (document === null) continue;
     folder.write(path, document.bytes);
     listed.push({ path, salt: hexOf(document.salt), record: String(document.leaf) });
   }
-  return { title, documents };
+  return { entry, title, documents };
 }
 
 /** @param leaves ascending */

@@ -45,7 +45,7 @@ export interface Safeguards {
     | {
         /** Its file is on the volume of the keys, so a copy of that volume holds both. */
         readonly besideKeys: boolean;
-        /** It would be refused for a new key. */
+        /** It is plainly easy to guess. */
         readonly weak: boolean;
       }
     | undefined;

@@ -11,12 +11,16 @@ export type FindRecords = (question: Question) => Promise<readonly Leaf[]>;
 /** A node allows one person 32 calls at a time. */
 const AT_ONCE = 8;
 
-export async function gatherTable(scheme: Scheme, facts: ClusterFacts, find: FindRecords): Promise<Table> {
+export const gatherTable = (scheme: Scheme, facts: ClusterFacts, find: FindRecords): Promise<Table> =>
+  gather(find, (past) => tableOf(scheme, facts, past));
+
+/** @param derive a pure function of the log */
+export async function gather<T>(find: FindRecords, derive: (past: Past) => T): Promise<T> {
   const past = new Past();
   for (;;) {
-    const table = tableOf(scheme, facts, past);
+    const derived = derive(past);
     const { unanswered } = past;
-    if (unanswered.length === 0) return table;
+    if (unanswered.length === 0) return derived;
     const questions = unanswered.values();
     const answerNext = async (): Promise<void> => {
       for (const question of questions) past.answer(question, await find(question));

@@ -1,5 +1,6 @@
 /** The table of the criteria at a running node: for its metrics, and for a word in its journal when a row is red or an entry is due. */
 
+import { hexOf } from '../base/bytes.js';
 import { factsOf, type ClusterFacts } from '../compliance/core/cluster-facts.js';
 import { colours, dateOf, type Finding } from '../compliance/core/finding.js';
 import { schemes } from '../compliance/core/schemes/index.js';
@@ -10,6 +11,7 @@ import type { NodeCore } from '../node/node.js';
 import { asked } from '../store/index.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { operatorMessage } from './failure.js';
+import { DocumentSizes } from './monitors/document-sizes.js';
 import type { NodeHistory } from './node-history.js';
 import type { Pulled } from './pulled-metric.js';
 
@@ -32,19 +34,25 @@ export interface Compliance {
 }
 
 /** The state now, and the log as far as it goes now. */
-type Look = () => { readonly facts: ClusterFacts; readonly find: FindRecords };
+type Look = () => Promise<{ readonly facts: ClusterFacts; readonly find: FindRecords }>;
 
-export const lookAt =
-  (core: NodeCore, history: NodeHistory): Look =>
-  () => ({
-    facts: factsOf(core.authority, core.options.genesis.lab),
-    find: recordFinder(core.ledger, history),
-  });
+export function lookAt(core: NodeCore, history: NodeHistory): Look {
+  const documents = new DocumentSizes(core.options.environment.documents);
+  return async () => {
+    const sizes = new Map<string, number>();
+    for (const hash of [...core.authority.register().entries.values()].flatMap((entry) => entry.documents))
+      sizes.set(hexOf(hash), await documents.of(hash));
+    return {
+      facts: factsOf(core.authority, core.options.genesis.lab, (hash) => sizes.get(hexOf(hash)) ?? 0),
+      find: recordFinder(core.ledger, history),
+    };
+  };
+}
 
 export function recordFinder(ledger: NodeCore['ledger'], history: NodeHistory): FindRecords {
   const end = ledger.size;
-  return async (question) => {
-    const { leaves } = await history.records({ ...question, end, newest: true });
+  return async ({ oldest, ...question }) => {
+    const { leaves } = await history.records({ ...question, end, newest: oldest !== true });
     const found = [];
     for (const index of leaves)
       found.push({ index, leaf: await asked<Uint8Array>((done) => ledger.leaf(index, done)) });
@@ -77,7 +85,7 @@ export class ComplianceWatch {
 
   async refresh(): Promise<void> {
     try {
-      const { facts, find } = this.#look();
+      const { facts, find } = await this.#look();
       const table = await gatherTable(schemes['japan-taa'], facts, find);
       this.#last = { table, due: dueIn(table, facts) };
       // Before, there is no register, and every second row says so.

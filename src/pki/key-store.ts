@@ -25,18 +25,12 @@ import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
 import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
 import { makeDirectoryNow, syncDirectoryNow, writeNewFile } from '../files/new-file.js';
-import { typedPassphrase, weaknessOf } from './passphrase.js';
+import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { CodedError } from '../base/errors.js';
 
 export class KeyFileError extends CodedError<
-  | 'KEY_FILE_MODE'
-  | 'KEY_FILE_SIZE'
-  | 'KEY_FILE_MISSING'
-  | 'KEY_EXISTS'
-  | 'KEY_NAME'
-  | 'PASSPHRASE_EMPTY'
-  | 'PASSPHRASE_WEAK'
+  'KEY_FILE_MODE' | 'KEY_FILE_SIZE' | 'KEY_FILE_MISSING' | 'KEY_EXISTS' | 'KEY_NAME' | 'PASSPHRASE_EMPTY'
 > {
   override readonly name = 'KeyFileError';
 }
@@ -219,14 +213,3 @@ export function readPassphrase(file: string): Uint8Array {
 }
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
-/** As `readPassphrase`, for one that is to protect a new key file. Existing keys open with any. @throws KeyFileError */
-export function readNewPassphrase(file: string): Uint8Array {
-  const passphrase = readPassphrase(file);
-  const weakness = weaknessOf(passphrase);
-  if (weakness === null) return passphrase;
-  throw new KeyFileError(
-    'PASSPHRASE_WEAK',
-    `the passphrase in ${file} is too weak for a new key: ${weakness}. Make a random one: (umask 077; head -c 32 /dev/urandom | base64 > FILE)`,
-  );
-}

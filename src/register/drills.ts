@@ -6,6 +6,18 @@ import type { EntryKind } from './kinds.js';
 export const drills = ['restore', 'stop', 'site-loss', 'leap-second'] as const;
 export type DrillName = (typeof drills)[number];
 
+export type DrillKind = `drill-${DrillName}`;
+
+export const isDrill = (kind: EntryKind): kind is DrillKind =>
+  drills.some((drill) => kind === `drill-${drill}`);
+
+/** The reason with which `taactl drill` closes its entry. */
+export const PASSED = 'the drill passed';
+
+/** The name that `taactl drill` gives to the log of an attempt. @param place among the documents of the entry, from 1 */
+export const protocolName = (place: number): string => `protocol-${place}.txt`;
+export const isProtocol = (name: string): boolean => /^protocol-\d+\.txt$/.test(name);
+
 /** One that is absent counts for a year; that of a leap second is not asked for then. */
 export type DrillDays = Readonly<Partial<Record<DrillName, number>>>;
 

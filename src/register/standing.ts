@@ -1,26 +1,45 @@
 /** What an entry lacks, and whether its time has come. Pure: lists, alarms and the table of the criteria say the same. */
 
-import { drillDaysOf, type DrillDays } from './drills.js';
+import { drillDaysOf, isDrill, isProtocol, type DrillDays } from './drills.js';
 import type { Day, Entry } from './entry.js';
 import { entryKinds, type Demand } from './kinds.js';
 
 /** From the best to the worst; `closed` entries are no longer judged. */
-export const standings = ['closed', 'complete', 'soon', 'incomplete', 'overdue', 'expired'] as const;
+export const standings = [
+  'closed',
+  'complete',
+  'soon',
+  'incomplete',
+  'overdue',
+  'expired',
+  'failed',
+] as const;
 export type Standing = (typeof standings)[number];
 
 /** How long before its day an entry is shown as due soon. */
 export const SOON = 30;
 
-/** The last day on which it is valid; null while nothing ends it. No entry of a drill can outlast what the policy says. */
-export function lastDay({ kind, from, until }: Entry, drillDays: DrillDays = {}): Day | null {
-  const ordered = drillDaysOf(kind, drillDays);
-  if (ordered !== undefined && from !== null) return Math.min(from + ordered, until ?? Infinity);
-  const { days } = entryKinds[kind];
-  return until ?? (from === null || days === null ? null : from + days);
+/** `filed` is the day on which its newest document was filed, if the log was read for it. */
+type Dated = Entry & { readonly filed?: Day | null };
+
+/**
+ * The last day on which it is valid; null while nothing ends it. Whatever an entry says, it is valid for no longer than the period of its
+ * kind, or of the policy for a drill. The period runs from its first day, or from the day on which it was filed if that was earlier.
+ */
+export function lastDay({ kind, from, until, filed = null }: Dated, drillDays: DrillDays = {}): Day | null {
+  const days = drillDaysOf(kind, drillDays) ?? entryKinds[kind].days;
+  if (days === null || (from === null && until === null)) return until;
+  // East of Greenwich, today is tomorrow for some hours.
+  const start = from !== null && (filed === null || from <= filed + 1) ? from : filed;
+  return start === null ? until : Math.min(start + days, until ?? Infinity);
 }
 
-/** With `erased` for each of its documents. */
-type Judged = Entry & { readonly erased: readonly boolean[] };
+/** With `erased` for each of its documents, and their names if they are known. */
+type Judged = Dated & { readonly erased: readonly boolean[]; readonly files?: readonly string[] };
+
+/** A drill that passes leaves the stage `planned`; one that fails stays there with its protocol. */
+const hasFailed = ({ kind, stage, files = [] }: Judged): boolean =>
+  isDrill(kind) && stage === 'planned' && files.some(isProtocol);
 
 export function lacksOf(entry: Judged): readonly Demand[] {
   const lacks = { documents: !entry.erased.includes(false), until: lastDay(entry) === null } as const;
@@ -31,6 +50,7 @@ export function lacksOf(entry: Judged): readonly Demand[] {
 
 export function standingOf(entry: Judged, today: Day, drillDays: DrillDays = {}): Standing {
   if (entry.closed !== null) return 'closed';
+  if (hasFailed(entry)) return 'failed';
   const last = lastDay(entry, drillDays);
   if (last !== null && last < today) return 'expired';
   if (entry.due !== null && entry.due < today) return 'overdue';

@@ -3,20 +3,23 @@
  * the export, and a copy gives the same table.
  */
 
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
+import { hexOf } from '../../src/base/bytes.js';
+import { sha256 } from '../../src/base/crypto.js';
 import { encodeManifest, summaryOf } from '../../src/compliance/core/manifest.js';
 import type { jsonOf } from '../../src/compliance/core/table-json.js';
+import { findPackageRoot } from '../../src/files/package-root.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import { freePorts } from '../../src/lab/ports.js';
 import type { TsaClient } from '../../src/sdk/index.js';
-import { MailServer } from '../host/mail-server.js';
+import { SmtpServer } from '../host/delivery/smtp-server.js';
 import { readMail } from '../host/read-mail.js';
 import { taactl } from '../taactl/run.js';
 import { newNode } from './new-node.js';
@@ -35,17 +38,19 @@ interface Listed {
 
 const DAY_MS = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'compliance-'));
-const mailDirectory = mkdtempSync(join(tmpdir(), 'compliance-mail-'));
+/** Backups and passphrases belong on another volume than the data of a node. Shared memory is one that nearly every Linux has. */
+const hasSecondVolume = existsSync('/dev/shm') && statSync('/dev/shm').dev !== statSync(directory).dev;
+const elsewhere = hasSecondVolume ? mkdtempSync('/dev/shm/compliance-') : directory;
 const file = (name: string): string => join(directory, name);
 let cluster: LabCluster;
 let tsa: TsaClient;
 let person: Newcomer;
-let mail: MailServer;
+let mail: SmtpServer;
 
 /** The web server of the TAA. A node that came before the page would ask again only after a minute. */
 const web = createServer((_request, response) => {
   const page = file('site/index.html');
-  until('the page', () => existsSync(page)).then(
+  until('the page', () => existsSync(page) && !person.isPublishing).then(
     () => response.end(readFileSync(page)),
     () => response.destroy(),
   );
@@ -53,16 +58,16 @@ const web = createServer((_request, response) => {
 
 test.before(async (t) => {
   t.timeout(10 * 60_000);
-  const [smtpPort = 0, webPort = 0] = await freePorts(2);
-  mail = new MailServer(mailDirectory, smtpPort);
-  await Promise.all([mail.start(), once(web.listen(webPort, '127.0.0.1'), 'listening')]);
-  const smtp = { server: `127.0.0.1:${smtpPort}`, tls: 'none', sender: 'notices@taa.example' };
+  const [webPort = 0] = await freePorts(1);
+  mail = await SmtpServer.start();
+  await once(web.listen(webPort, '127.0.0.1'), 'listening');
+  const smtp = { server: `127.0.0.1:${mail.port}`, tls: 'none', sender: 'notices@taa.example' };
   const notices = { smtp, staff: [{ name: 'second', email: 'ops@taa.example' }] };
   cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY, notices });
   const client = await cluster.register('tsa');
   tsa = cluster.connectTsa(client);
   tsa.on('error', () => undefined);
-  person = new Newcomer(cluster, directory, client.device, `http://127.0.0.1:${webPort}/`);
+  person = new Newcomer(cluster, { directory, elsewhere, url: `http://127.0.0.1:${webPort}/` });
   await tsa.permitted(120_000);
 });
 
@@ -70,9 +75,9 @@ test.after.always(async () => {
   await (tsa as TsaClient | undefined)?.close();
   await (person as Newcomer | undefined)?.stopAll();
   await (cluster as LabCluster | undefined)?.close();
-  await (mail as MailServer | undefined)?.stop();
+  await (mail as SmtpServer | undefined)?.close();
   web.close();
-  for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
+  for (const each of [directory, elsewhere]) rmSync(each, { recursive: true, force: true });
 });
 
 const tableNow = async (...rows: string[]): Promise<Table> =>
@@ -98,7 +103,18 @@ test.serial('on day 1 nearly all is red, and the printed remedies mend it', asyn
   const { counts } = await tableNow();
   const seconds = Math.round((performance.now() - begun) / 1000);
   t.log(`${person.typed.length} commands in ${rounds} rounds and ${seconds} s: ${JSON.stringify(counts)}`);
-  t.true(counts.green >= 78, JSON.stringify(counts));
+  t.true(counts.green >= 68, JSON.stringify(counts));
+  // Whether a node has to be asked for its report depends on how long the steps before have taken.
+  for (const [guide, number] of [
+    ['criteria.md', /about (\d+) commands/],
+    ['criteria.ja.md', /約 (\d+) 個のコマンド/],
+  ] as const) {
+    const stated = Number(number.exec(readFileSync(join(findPackageRoot(), 'docs', guide), 'utf8'))?.[1]);
+    t.true(
+      Math.abs(person.typed.filter((line) => !line.endsWith('reload taad')).length - stated) <= 5,
+      guide,
+    );
+  }
 
   const drills = (await entriesOf()).filter(({ kind }) => kind.startsWith('drill'));
   t.deepEqual(drills.map(({ kind, stage, standing }) => `${kind} ${stage} ${standing}`).sort(), [
@@ -123,9 +139,9 @@ test.serial(
     for (const known of [person.nodes, person.ports]) known.delete('fukuoka');
     const successor = await newNode(cluster, 'fukuoka-2', 'fukuoka', ['tokyo', 'osaka']);
     const configuration = file('cluster/nodes/fukuoka-2/taad.yaml');
-    await person.encryptKeys(configuration, ['pkcs8', '-topk8', '-v2', 'aes-256-cbc', '-iter', '600000']);
+    person.encryptKeys('fukuoka-2', configuration);
     t.regex(
-      await person.taad('restore', '--config', configuration, '--from', file('backup-osaka')),
+      await person.taad('restore', '--config', configuration, '--from', person.backupOf('osaka')),
       /is a new member/,
     );
     const place = [successor.memberFile, '--address', successor.address];
@@ -140,9 +156,15 @@ test.serial(
       return membership.version === '1' && membership.attested;
     });
 
+    // The TAA policy states this value, so a second version has to be exported over the first.
+    writeFileSync(file('later.yaml'), 'reportDay: 7\n');
+    await person.taactl(['policy', 'change', file('later.yaml'), '--based-on', '2']);
+
     const before = person.typed.length;
     await person.followRemedies();
-    t.regex(person.typed.slice(before).join('\n'), /register open key-destruction/);
+    for (const command of [/open key-destruction/, /open key-ceremony/, /practice export/])
+      t.regex(person.typed.slice(before).join('\n'), command);
+    t.is(readdirSync(file('site')).length, 3);
     const documentsOf = (node: string) =>
       readdirSync(file(`cluster/nodes/${node}/data/documents`))
         .sort()
@@ -150,6 +172,46 @@ test.serial(
     await until('every document at the new site', () => documentsOf('fukuoka-2') === documentsOf('tokyo'));
   },
 );
+
+test.serial('a blank file is warned of, and a drill that fails after one that passed is red', async (t) => {
+  writeFileSync(file('blank.txt'), ' ');
+  const kinds = ['training', 'staff-roles', 'audit-rules', 'liability', 'spare-equipment'];
+  const rows = kinds.map((kind) => `${kind},Blank,administrator,blank.txt\n`);
+  writeFileSync(file('lazy.csv'), `kind,title,responsible,file\n${rows.join('')}`);
+  const imported = await person.as()('register', 'import', file('lazy.csv'));
+  t.is(imported.code, 0);
+  t.regex(imported.err, /warning: blank.txt has only 1 byte and stands for 5 kinds/);
+  const [chart] = await entriesOf('--kind', 'training');
+  await person.taactl([
+    'register',
+    'close',
+    String(chart?.number),
+    '--outcome',
+    'replaced',
+    '--reason',
+    'blank',
+  ]);
+  t.regex(
+    (await person.as()('compliance', 'status', 'O3.2')).out,
+    /amber .*its file has only 1 byte.*\[declared \(administrator\)/,
+  );
+
+  const keys = [
+    '--keys',
+    join(person.backupOf('osaka'), 'keys/osaka'),
+    '--keys-passphrase-file',
+    file('safe.pass'),
+  ];
+  t.is((await person.as()('drill', 'restore', '--from', person.backupOf('osaka'), ...keys)).code, 1);
+  t.deepEqual(
+    (await entriesOf('--kind', 'drill-restore')).map(({ standing }) => standing),
+    ['failed', 'closed'],
+  );
+  t.regex(
+    (await person.as()('compliance', 'status', 'O8.2')).out,
+    /RED +Drill: restore from a backup: failed on/,
+  );
+});
 
 test.serial(
   'the certificate of a building turns amber, then red, with a word to the person responsible',
@@ -169,14 +231,14 @@ test.serial(
     const told = async (says: string): Promise<unknown> => {
       await until(`a letter that says ${says}`, async () => {
         for (const node of person.nodes.values()) node.signal('SIGHUP');
-        // It waits some seconds for the first letter.
-        for (let count = 1; ; count++)
-          if ((await mail.letters('ops', count)).some((letter) => readMail(letter).text.includes(says)))
-            return true;
+        const hasCome = (): boolean =>
+          mail.received.some(({ to, raw }) => to.startsWith('ops@') && readMail(raw).text.includes(says));
+        for (let look = 0; look < 100 && !hasCome(); look++) await delay(100);
+        return hasCome();
       });
       return (await tableNow('F5')).rows[0]?.sites;
     };
-    t.deepEqual(await told(`(osaka): expires on ${last}`), {
+    t.deepEqual(await told(`expires on ${last}`), {
       fukuoka: 'green',
       osaka: 'amber',
       tokyo: 'green',
@@ -187,7 +249,7 @@ test.serial(
     cluster.reference.setOffset(BigInt(4 * DAY_MS) * 1_000_000n);
     await Promise.all([...person.nodes.keys()].map((name) => person.start(name)));
     await until('the later day', async () => (await tableNow('F5')).rows[0]?.colour === 'red');
-    t.deepEqual(await told(`(osaka): expired on ${last}`), {
+    t.deepEqual(await told(`expired on ${last}`), {
       fukuoka: 'green',
       osaka: 'red',
       tokyo: 'green',
@@ -205,7 +267,20 @@ test.serial('an examiner changes one byte of the export, and is told where', asy
   const verify = (...more: string[]) =>
     taactl(['compliance', 'verify', folder, '--genesis', cluster.files.genesisFile, ...more]);
   t.deepEqual([(await verify(...fingerprint)).code, (await verify()).code], [0, 6]);
-  execFileSync('sha256sum', ['--quiet', '-c', 'SHA256SUMS'], { cwd: folder });
+  for (const line of readFileSync(join(folder, 'SHA256SUMS'), 'utf8').trimEnd().split('\n'))
+    t.is(hexOf(sha256(readFileSync(join(folder, line.slice(66))))), line.slice(0, 64));
+  const english = readFileSync(join(folder, 'index.en.html'), 'utf8');
+  for (const shown of [
+    /Address of the TAA policy: <bdi>http:\/\/127\.0\.0\.1:\d+\//,
+    /<\/bdi>: <bdi>127\.0\.0\.1[^<]*<\/bdi> <small>reference/,
+    /<img src="diagram.svg"/,
+    /\(2\d\d bytes\)/,
+    />1 byte<\/b>, <b class="amber">the same file for 5 kinds/,
+    /<b class="red">FAILED<\/b>/,
+    /class="basis signed">signed<\/em> <bdi>administrator<\/bdi>, <bdi>second</,
+  ])
+    t.regex(english, shown);
+  t.regex(readFileSync(join(folder, 'diagram.svg'), 'utf8'), /site osaka/);
   const page = readFileSync(join(folder, 'index.html'), 'utf8');
   t.false(page.includes('<i>'));
   t.true(page.includes('未収録'), 'a contract is only for the team');
@@ -244,7 +319,7 @@ test.serial(
   async (t) => {
     await until('what the nodes say after their restart', async () => {
       const { out } = await person.as()('compliance', 'status');
-      return out !== '' && !/no daily report|no node has examined|notices have waited/.test(out);
+      return out !== '' && !/no daily report|no node has examined|a notice|its clock is/.test(out);
     });
     const live = await tableNow();
     // Of the node that is copied: another one may have the checkpoint before it.

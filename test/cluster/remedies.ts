@@ -1,7 +1,12 @@
-/** Somebody who knows nothing but what `taactl compliance status` prints, and does it from top to bottom, with sample documents. */
+/**
+ * Somebody who knows nothing but what `taactl compliance status` prints, and types it from top to bottom. Each word in capitals is
+ * replaced by a value, and nothing else is changed. A laboratory has no systemd and no account `taad`, so what is printed for the host of
+ * a node is done to its process and its directory.
+ */
 
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
@@ -10,13 +15,14 @@ import { runTaactl } from '../../cmd/taactl/program.js';
 import type { Holder, NodePorts } from '../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { TaadProcess } from '../../src/lab/taad-process.js';
+import { protectKey } from '../../src/pki/key-protection.js';
+import { readKeyFile, readPassphrase } from '../../src/pki/key-store.js';
 import { filledIn } from '../practice/samples.js';
-import type { Ran } from '../taactl/run.js';
+import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine, connection } from './command-line.js';
 import { until } from './until.js';
 
 const execute = promisify(execFile);
-export const SAMPLE = '<i>検査 済証.txt';
 
 /** Findings, and the commands that stand below them. */
 interface Task {
@@ -41,11 +47,25 @@ const stays = [
   /^amber +conformity to JIS X 5094 is not claimed/,
   /^amber +no monthly report has been due yet/,
   /^amber +a laboratory is not linked to UTC\(NICT\)/,
+  /^amber .*: nothing in the log shows that its reference/,
+  /^amber .*, so they run on the same machine/,
+  /^amber +its page is at http:\/\/127\.0\.0\.1/,
   /^amber +fukuoka-2: its \w+ key .* is certified/,
+  /^amber .*: its tls key .* more than five years/,
   /: checks daily, by a list that ends on/,
   /: it runs (as root|without the limits of its unit)/,
+  /: the host offers unprotected services/,
   /; (packages last changed|when the host was updated)/,
 ];
+const needsSecondVolume = /^amber .*(lies beside them|lies on the volume of its node)/;
+
+export interface Places {
+  readonly directory: string;
+  /** On another volume; the same as `directory` if the machine has none. */
+  readonly elsewhere: string;
+  /** Serves what stands in `site` of the directory. */
+  readonly url: string;
+}
 
 export class Newcomer {
   /** What was typed. */
@@ -53,45 +73,67 @@ export class Newcomer {
   readonly nodes: Map<string, TaadProcess>;
   readonly ports: Map<string, NodePorts>;
   readonly auditor: Holder;
+  /** From `practice publish` until the new pages have been exported. */
+  isPublishing = false;
   readonly #cluster: LabCluster;
-  readonly #directory: string;
+  readonly #places: Places;
   readonly #second: Holder;
-  readonly #values: Readonly<Record<string, string>>;
+  readonly #values: Record<string, string>;
   readonly #seen = new Set<string>();
-  #entry = '';
+  #files = 0;
 
-  /** @param url serves what stands in `site` of the directory */
-  constructor(cluster: LabCluster, directory: string, device: string, url: string) {
+  constructor(cluster: LabCluster, places: Places) {
     const { enrol } = cluster.files;
     this.#cluster = cluster;
-    this.#directory = directory;
+    this.#places = places;
     this.nodes = new Map(cluster.names.map((name) => [name, cluster.process(name)]));
     this.ports = new Map(cluster.ports);
     this.auditor = enrol('auditor', 'examiner');
     this.#second = enrol('admin', 'second');
+    const passphraseFile = this.#newPassphrase(this.at('safe.pass'));
+    const auditorKey = protectKey(readKeyFile(this.auditor.files.key, null), readPassphrase(passphraseFile));
+    writeFileSync(this.at('auditor.key'), auditorKey, { mode: 0o600 });
+    writeFileSync(this.at('two.yaml'), 'approvals: { permits: 2 }\n');
     this.#values = {
-      ...{ TITLE: 'Sample', TEXT: 'sample', NAME: 'administrator', ADDRESS: 'desk@taa.example' },
-      ...{ DAY: new Date().toISOString().slice(0, 10), DEVICE: device, SITE: 'fukuoka', URL: url },
+      ...{ TITLE: 'Sample', TEXT: 'sample', NAME: 'administrator', AUDITOR: 'examiner', COMPANY: 'TSA' },
+      ...{
+        ADDRESS: 'desk@taa.example',
+        DAY: new Date().toISOString().slice(0, 10),
+        SITE: 'fukuoka',
+        URL: places.url,
+      },
+      ...{ POLICY_DIR: this.at('policy'), NEW_DIR: this.at('policy-2'), WEB_DIR: this.at('site') },
+      ...{
+        POLICY_FILE: this.at('two.yaml'),
+        'papers.csv': this.at('papers.csv'),
+        BACKUP_DIR: this.backupOf('osaka'),
+      },
+      ...{ AUDITOR_PASSPHRASE_FILE: passphraseFile, SAFE_PASSPHRASE_FILE: passphraseFile },
       ADMIN_CERTIFICATE: this.#second.files.certificate,
       AUDITOR_CERTIFICATE: this.auditor.files.certificate,
+      AUDITOR_KEY: this.at('auditor.key'),
       SUBSCRIBER_CERTIFICATE: enrol('subscriber', 'desk').files.certificate,
     };
-    writeFileSync(this.at(SAMPLE), 'inspected\nand found in order\n');
-    writeFileSync(this.at('two.yaml'), 'approvals: { permits: 2 }\n');
-    writeFileSync(this.at('safe.pass'), 'a long sentence\n', { mode: 0o600 });
   }
 
   at(...names: string[]): string {
-    return join(this.#directory, ...names);
+    return join(this.#places.directory, ...names);
+  }
+
+  backupOf(node: string): string {
+    return join(this.#places.elsewhere, `backup-${node}`);
   }
 
   as(holder = this.#cluster.files.administrator): (...args: string[]) => Promise<Ran> {
     return commandLine(this.#cluster, { holder, ports: this.ports });
   }
 
-  /** With the second signature, if it needs one. @throws if it fails */
-  async taactl(args: readonly string[], holder?: Holder): Promise<string> {
-    const { code, out, err } = await this.as(holder)(...args);
+  /** With the context file of the operator's guide, and the second signature if it needs one. @throws if it fails */
+  async taactl(args: readonly string[], holder = this.#cluster.files.administrator): Promise<string> {
+    const [, endpoints, , ca, , cert, , key] = connection(holder, this.ports);
+    const context = { name: 'taa', endpoints, ca, cert, key, genesis: this.#cluster.files.genesisFile };
+    writeFileSync(this.at('config.yaml'), stringify({ 'current-context': 'taa', contexts: [context] }));
+    const { code, out, err } = await taactl(args, { TAACTL_CONFIG: this.at('config.yaml') });
     if (code === exitCodes.waiting) {
       const [, number = ''] = /taactl approval show (\d+)/.exec(out) ?? [];
       const shown = await this.taactl(['approval', 'show', number], this.#second);
@@ -110,6 +152,8 @@ export class Newcomer {
 
   /** Until nothing is left that could be mended. @returns how often there was something new to do */
   async followRemedies(): Promise<number> {
+    const { directory, elsewhere } = this.#places;
+    const staying = elsewhere === directory ? [...stays, needsSecondVolume] : stays;
     for (let rounds = 0; ; rounds++) {
       let [tasks, open]: [readonly Task[], readonly string[]] = [[], []];
       const isNew = (finding: string): boolean => open.includes(finding) && !this.#seen.has(finding);
@@ -119,60 +163,67 @@ export class Newcomer {
         tasks = tasksIn(out);
         open = tasks
           .flatMap(({ findings }) => findings)
-          .filter((one) => !stays.some((says) => says.test(one)));
+          .filter((one) => !staying.some((says) => says.test(one)));
         return open.length === 0 || open.some(isNew);
       }).catch((cause: unknown) => Promise.reject(new Error(`not mended:\n${open.join('\n')}`, { cause })));
       if (open.length === 0) return rounds;
       for (const { findings, commands } of tasks) {
         const fresh = findings.filter(isNew);
         for (const finding of fresh) this.#seen.add(finding);
-        const nodes = [...this.nodes.keys()].filter((node) =>
+        if (fresh.length === 0) continue;
+        const named = [...this.nodes.keys()].filter((node) =>
           fresh.some((one) => one.includes(` ${node}: `)),
         );
-        if (fresh.length > 0) for (const command of commands) await this.#type(command, nodes);
+        for (const command of commands) await this.#type(command, named.length > 0 ? named : ['osaka']);
       }
     }
   }
 
   /** @param nodes at whose hosts it is to be typed, unless it is one of taactl */
   async #type(printed: string, nodes: readonly string[]): Promise<void> {
-    const words = printed.split(' ').map((word) => this.#filled(word, printed));
-    const [program, ...args] = words;
-    if (program === 'taactl') {
-      // Several rows ask for the same drill.
-      if (args[0] === 'drill' && this.typed.includes(words.join(' '))) return;
-      this.typed.push(words.join(' '));
-      await this.#order(args);
+    if (!printed.startsWith('taactl ')) {
+      this.typed.push(...nodes.map((node) => `${node}: ${printed}`));
+      await Promise.all(nodes.map((node) => this.#atHost(node, printed)));
       return;
     }
-    const atEach = nodes.map((node) => this.#atHost(node, printed, args));
-    this.typed.push(...nodes.map((node) => `${node}: ${printed}`));
-    await Promise.all(atEach);
+    this.typed.push(printed);
+    const args = printed.split(' ').slice(1);
+    await this.#order(
+      args.map((word) => (word === 'FILE' ? this.at(this.#newDocument()) : (this.#values[word] ?? word))),
+    );
   }
 
-  #filled(word: string, command: string): string {
-    if (word === 'NUMBER') return this.#entry;
-    if (word === 'papers.csv') return this.at(word);
-    if (word === 'FILE') return this.at(command.includes('policy change') ? 'two.yaml' : SAMPLE);
-    if (word !== 'DIR') return this.#values[word] ?? word;
-    if (command.includes('drill')) return this.at('backup-osaka');
-    return this.at(command.includes('export') ? 'site' : 'policy');
+  /** @returns its name, which must stay text wherever it is shown */
+  #newDocument(): string {
+    const name = `<i>検査 済証 ${++this.#files}.txt`;
+    writeFileSync(
+      this.at(name),
+      `Document ${this.#files}\n${'It was inspected, and found in order.\n'.repeat(5)}`,
+    );
+    return name;
+  }
+
+  #newPassphrase(file: string): string {
+    writeFileSync(file, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
+    return file;
   }
 
   async #order(args: readonly string[]): Promise<void> {
     const command = args.slice(0, 2).join(' ');
     if (command === 'compliance papers') {
-      const list = await this.taactl(['compliance', 'papers']);
-      const filled = `,administrator,${this.#values['DAY']},,${SAMPLE}\r\n`;
+      const list = await this.taactl(args.slice(0, args.indexOf('>')));
+      const filled = () => `,administrator,${this.#values['DAY']},,${this.#newDocument()}\r\n`;
       writeFileSync(this.at('papers.csv'), list.replaceAll(',,,,\r\n', filled));
-    } else if (command === 'register open') {
-      const { entry } = JSON.parse(await this.taactl([...args, '-o', 'json'])) as { entry: string };
-      this.#entry = entry;
-    } else if (command === 'audit verify') await this.taactl(['audit', 'verify'], this.auditor);
-    else if (command === 'drill site-loss') await this.#loseSite(args);
-    else await this.taactl(args);
+      return;
+    }
+    if (command === 'drill site-loss') return this.#loseSite(args);
+    if (command === 'practice publish') this.isPublishing = true;
+    const out = await this.taactl(args);
+    if (command === 'practice export') this.isPublishing = false;
+    if (command === 'register open') this.#values['NUMBER'] = /^entry +(\d+)/m.exec(out)?.[1] ?? '';
     if (command !== 'practice draft') return;
-    for (const name of readdirSync(this.at('policy')).map((one) => this.at('policy', one)))
+    const draft = args.at(-1) ?? '';
+    for (const name of readdirSync(draft).map((one) => join(draft, one)))
       writeFileSync(name, filledIn(readFileSync(name, 'utf8')));
   }
 
@@ -197,27 +248,33 @@ export class Newcomer {
     if ((await watching) !== 0) throw new Error(asked);
   }
 
-  async #atHost(node: string, printed: string, args: readonly string[]): Promise<void> {
+  async #atHost(node: string, printed: string): Promise<void> {
     const { configuration } = this.node(node).options;
-    if (printed === 'systemctl reload taad') this.node(node).signal('SIGHUP');
-    else if (printed === 'systemctl restart taad') {
+    if (printed === 'sudo systemctl reload taad') this.node(node).signal('SIGHUP');
+    else if (printed === 'sudo systemctl restart taad') {
       await this.node(node).stop();
       await this.start(node);
-    } else if (printed.startsWith('openssl')) await this.encryptKeys(configuration, args.slice(0, -4));
-    else if (printed.startsWith('taad backup')) {
-      const keys = printed.includes('--keys') ? ['--keys-passphrase-file', this.at('safe.pass')] : [];
-      await this.taad('backup', '--config', configuration, '--to', this.at(`backup-${node}`), ...keys);
-    } else throw new Error(`nobody knows how to type ${printed}`);
+      // Otherwise the test would wait a minute for the first report.
+      this.node(node).signal('SIGHUP');
+    } else if (printed.startsWith('sudo -u taad taad ')) {
+      const own = { '/etc/taad/taad.yaml': configuration, BACKUP_DIR: this.backupOf(node) };
+      const values: Record<string, string> = { ...this.#values, ...own };
+      await this.taad(
+        ...printed
+          .split(' ')
+          .slice(4)
+          .map((word) => values[word] ?? word),
+      );
+    } else if (printed.includes('openssl pkcs8')) this.encryptKeys(node, configuration);
+    else if (!/^sudoedit |urandom/.test(printed)) throw new Error(`nobody knows how to type ${printed}`);
   }
 
-  /** @param options of openssl, without the files */
-  async encryptKeys(configuration: string, options: readonly string[]): Promise<void> {
-    const passphraseFile = this.at('safe.pass');
+  /** The three lines that encrypt keys, without OpenSSL. test/compliance/host-remedies.test.ts runs them in a shell. */
+  encryptKeys(node: string, configuration: string): void {
+    const passphraseFile = this.#newPassphrase(join(this.#places.elsewhere, `${node}.pass`));
     for (const name of ['tls', 'issuing', 'log']) {
-      const key = join(dirname(configuration), 'keys', `${name}.key`);
-      const files = ['-in', key, '-out', `${key}.new`, '-passout', `file:${passphraseFile}`];
-      await execute('openssl', [...options, ...files]);
-      renameSync(`${key}.new`, key);
+      const file = join(dirname(configuration), 'keys', `${name}.key`);
+      writeFileSync(file, protectKey(readKeyFile(file, null), readPassphrase(passphraseFile)));
     }
     const model = parse(readFileSync(configuration, 'utf8')) as { readonly keys: object };
     writeFileSync(configuration, stringify({ ...model, keys: { ...model.keys, passphraseFile } }));

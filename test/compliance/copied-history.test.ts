@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { CopiedHistory } from '../../src/auditor/copied-history.js';
+import { jsonOf } from '../../src/compliance/core/table-json.js';
 import { gatherTable } from '../../src/compliance/gather.js';
 import { schemes } from '../../src/compliance/core/schemes/index.js';
 import { GrowingStretch } from '../../src/history/stretch.js';
@@ -47,11 +48,15 @@ test('a copy gives the same table whatever its history is like, and reads only w
       },
     };
     const history = new CopiedHistory(directory, log, leaves.length, LENGTH);
-    const table = await gatherTable(schemes['japan-taa'], story.look().facts, (question) =>
+    const table = await gatherTable(schemes['japan-taa'], (await story.look()).facts, (question) =>
       history.newest(question),
     );
+    const first = { filter: { type: 'nodeStarted' }, limit: 2, start: 1, oldest: true } as const;
+    const oldest = await history.newest(first);
     history.close();
-    t.deepEqual(table, await story.table());
+    const { find } = await story.look();
+    t.deepEqual(jsonOf(table), jsonOf(await story.table()));
+    t.deepEqual(oldest.map(({ index }) => index), (await find(first)).map(({ index }) => index));
     return read;
   };
   t.is(await leavesRead(), leaves.length);

@@ -41,7 +41,7 @@ test('with every document and nothing else, what only a running service can show
   // These the state machine enforces from its birth, or there has been no cause for them.
   t.deepEqual(
     ofSoftware.map(({ id }) => id),
-    ['T4', 'O4 H', 'O4.2', 'O5.2', 'O5.3', 'O6.2', 'O7 H', 'O7.2', 'O8.3', 'O10.4'],
+    ['T4', 'O5.2', 'O5.3', 'O6.2', 'O7 H', 'O10.4'],
   );
   t.deepEqual(
     ofSoftware.filter(
@@ -99,7 +99,7 @@ test('the paper of a building is green at its site, then amber, then red, with a
   ]);
   t.regex(
     told[2] ?? '',
-    /^for olga: entry 1, Fire alarm .*\(osaka\): expired on 2026-12-28; taactl register change 1 --until/,
+    /^for olga: entry 1, Fire alarm .*\(osaka\): dated 2026-11-18, expired on 2026-12-28; taactl register change 1 --from DAY --until none --file NEW_FILE/,
   );
   t.like(watch.last?.due, [{ entry, responsible: 'olga', finding: { colour: 'red' } }]);
   story.open('fire-alarm', { sites: ['osaka'] });
@@ -172,21 +172,14 @@ test('information for subscribers counts if they may read it, and somebody of ea
   t.deepEqual(await seen(), ['green', 'green']);
 });
 
-test('a drill counts once it was held, for a year, unless it was closed as a mistake', async (t) => {
+test('a drill counts once it has passed, for a year', async (t) => {
   const story = new Story();
-  story.open('spare-equipment', { until: story.today + 1_000 });
-  const [mistake, drill] = [story.open('drill-site-loss'), story.open('drill-site-loss')];
-  const seen = [await story.colour('O8.3')];
-  for (const [entry, outcome] of [
-    [mistake, 'mistaken'],
-    [drill, 'done'],
-  ] as const) {
-    story.stage(entry, 'held');
-    story.close(entry, outcome);
-    seen.push(await story.colour('O8.3'));
-  }
+  const drill = async () => /^(\w+): Drill: loss/m.exec(await story.faults('O8.3'))?.[1] ?? 'green';
+  const seen = [await drill()];
+  story.drill('drill-site-loss', 'passed');
+  seen.push(await drill());
   story.passDays(367);
-  t.deepEqual([...seen, await story.colour('O8.3')], ['red', 'red', 'green', 'red']);
+  t.deepEqual([...seen, await drill()], ['red', 'green', 'red']);
 });
 
 test('the policy says when a drill is due again, whatever its entry says, and whether that of a leap second is asked for', async (t) => {
@@ -199,8 +192,7 @@ test('the policy says when a drill is due again, whatever its entry says, and wh
     });
   const drill = async (id: string, title: string) =>
     (await story.row(id)).findings.find(({ says }) => says.en.startsWith(`Drill: ${title}`))?.colour;
-  for (const kind of ['drill-site-loss', 'drill-restore'] as const)
-    story.stage(story.open(kind, { until: story.today + 300 }), 'held');
+  for (const kind of ['drill-site-loss', 'drill-restore'] as const) story.drill(kind, 'passed');
   change({ 'site-loss': 92 });
   t.is(await drill('O9', 'a leap second'), 'green');
   change({ 'leap-second': 366 });
@@ -277,7 +269,7 @@ test('a node that has stopped reporting proves nothing', async (t) => {
   story.report();
   story.passDays(3);
   story.report(undefined, ['n1', 'n2']);
-  const row = await story.row('T2');
+  const row = await story.row('T5');
   t.deepEqual(
     sites.map((site) => colourAt(row, site)),
     ['red', 'green', 'green'],
@@ -290,6 +282,7 @@ test('changed files are red until a change of software is installed after the la
   story.report();
   const after = story.cluster.leaves.length - 1;
   story.report(({ files }) => ({ files: { ...files, changed: { after, at: story.now } } }));
+  story.close(1);
   const before = colourAt(await story.row('S3.2'), 'tokyo');
   story.stage(story.open('software-change'), 'installed');
   t.deepEqual([before, colourAt(await story.row('S3.2'), 'tokyo')], ['red', 'green']);
@@ -318,20 +311,9 @@ test('the TAA policy counts as nodes have examined its registered version', asyn
 test('a backup is as old as its last entry, and amber until the keys of every voter have a copy', async (t) => {
   const story = new Story();
   story.open('incident-procedures');
-  story.stage(story.open('drill-restore'), 'held');
-  const hash = new Uint8Array(32);
+  story.drill('drill-restore', 'passed');
   const backUp = async (of: readonly string[], keys: boolean, daysOld: bigint): Promise<string> => {
-    const until = taiNs(story.cluster.now - daysOld * 86_400n * S);
-    for (const node of of)
-      story.cluster.propose(node, {
-        kind: 'backupMade',
-        size: 1,
-        root: hash,
-        head: hash,
-        documents: 0,
-        until,
-        keys,
-      });
+    story.backUp({ keys, until: taiNs(story.cluster.now - daysOld * 86_400n * S) }, of);
     return story.colour('O8.2');
   };
   t.deepEqual(
@@ -344,16 +326,17 @@ test('a backup is as old as its last entry, and amber until the keys of every vo
   );
 });
 
-test('a compromised key is red until its destruction is in the register', async (t) => {
+test('a compromised key is red until two people have signed its destruction', async (t) => {
   const story = new Story();
-  story.cluster.device('tsa');
-  story.close(story.open('key-destruction'));
+  story.needTwo();
+  story.complete('key-destruction');
   story.order({ command: 'compromiseKey', spki: personKey('lost'), since: null, reason: 'lost' });
-  const before = await story.colour('O10.4');
+  const seen = [await story.colour('O10.4')];
   const entry = story.open('key-destruction');
   story.stage(entry, 'held');
+  seen.push(await story.colour('O10.4'));
   story.close(entry);
-  t.deepEqual([before, await story.colour('O10.4')], ['red', 'green']);
+  t.deepEqual([...seen, await story.colour('O10.4')], ['red', 'amber', 'green']);
 });
 
 test('a monthly report is green once it is confirmed and has reached a contact, not before', async (t) => {

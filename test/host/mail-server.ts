@@ -3,19 +3,20 @@
  * delivers nothing to any other machine.
  */
 
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Undefined where Exim is not installed. */
-export const eximPath = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']
-  .map((folder) => join(folder, 'exim4'))
-  .find((path) => existsSync(path));
-
 /** As root, Exim delivers as the account that Debian gives it. */
 const ACCOUNT = 'Debian-exim';
 const isRoot = process.getuid?.() === 0;
+const hasAccount = !isRoot || spawnSync('id', [ACCOUNT]).status === 0;
+
+/** Undefined where Exim is not installed, or lacks its account. */
+export const eximPath = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']
+  .map((folder) => join(folder, 'exim4'))
+  .find((path) => hasAccount && existsSync(path));
 
 /** grey@… is greylisted until there is a file `known`. */
 const configuration = (directory: string, port: number): string => `

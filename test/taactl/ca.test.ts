@@ -18,7 +18,6 @@ import { join } from 'node:path';
 import test from 'ava';
 import { checkConfiguration } from '../../src/host/check.js';
 import { readCredentials } from '../../src/operator/credentials.js';
-import { initAuthority } from '../../src/operator/issuing.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { findPackageRoot } from '../../src/files/package-root.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
@@ -60,36 +59,17 @@ test.serial('each site gets a passphrase of its own', (t) => {
   t.is(new Set(passphrases).size, 3);
 });
 
-test.serial('a weak passphrase is refused for a new key, and still opens an existing one', async (t) => {
+test.serial('a weak passphrase for a new key is warned of, and a random one is not', async (t) => {
   const weak = { a: /fewer than 15/, aaaaaaaaaaaaaaab: /different characters/, passwordpassword: /repeats/ };
+  const init = (out: string, passphraseFile: string) =>
+    taactl(['ca', 'init', '--out', file(out), '--name', 'x', '--passphrase-file', file(passphraseFile)]);
   for (const [passphrase, why] of Object.entries(weak)) {
     writeFileSync(file('weak.pass'), `${passphrase}\n`, { mode: 0o600 });
-    const { code, err } = await taactl([
-      'ca',
-      'init',
-      '--out',
-      file('weak'),
-      '--name',
-      'x',
-      '--passphrase-file',
-      file('weak.pass'),
-    ]);
-    t.not(code, 0);
+    const { code, err } = await init(`weak-${passphrase}`, 'weak.pass');
+    t.is(code, 0);
     t.regex(err, why);
   }
-  // A program of an earlier release made such keys.
-  initAuthority({
-    directory: file('weak'),
-    commonName: 'x',
-    organization: null,
-    years: 20,
-    passphrase: Buffer.from('passwordpassword'),
-  });
-  const issued = await taactl([
-    ...issueUnder('weak', '--role', 'client', '--name', 'x', '--out', file('weak-issued')),
-    ...['--passphrase-file', file('yamada.pass')],
-  ]);
-  t.is(issued.code, 0, issued.err);
+  t.like(await init('strong', 'ca.pass'), { code: 0, err: '' });
 });
 
 test.serial('private keys are encrypted and readable by their owner only', (t) => {
@@ -112,7 +92,7 @@ test('English and Japanese documents hold the same commands', (t) => {
   }
 });
 
-const issueUnder = (root: string, ...args: string[]): string[] => [
+const issueUnder = (root: 'ca' | 'ca2', ...args: string[]): string[] => [
   ...['ca', 'issue', '--authority', file(root), '--authority-passphrase-file', file(`${root}.pass`)],
   ...['--cluster', 'taa.example.jp', ...args],
 ];

@@ -4,7 +4,7 @@ import type { Authority } from '../../authority/api.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { hexOf } from '../../base/bytes.js';
 import type { DrillDays } from '../../register/drills.js';
-import type { Entry } from '../../register/entry.js';
+import type { Day, Entry } from '../../register/entry.js';
 
 export interface ClusterFacts {
   readonly cluster: string;
@@ -53,6 +53,8 @@ export interface DeviceFacts {
   readonly id: string;
   readonly subscriber: string;
   readonly stopped: boolean;
+  /** Since a recovery, until people release it. */
+  readonly held: boolean;
   /** Of its audits. Unit: ns. */
   readonly limit: bigint;
   readonly lease: bigint;
@@ -69,9 +71,18 @@ export interface SubscriberFacts {
 export interface EntryFacts extends Entry {
   /** For each of its documents. */
   readonly erased: readonly boolean[];
+  /** For each of its documents, in bytes; 0 where that is not known. */
+  readonly sizes: readonly number[];
+  /** See `withFilingDays`; the table adds it from the log. */
+  readonly filed?: Day | null;
 }
 
-export function factsOf(authority: Authority, laboratory: boolean): ClusterFacts {
+/** @param sizeOf a document, in bytes; 0 if that is not known */
+export function factsOf(
+  authority: Authority,
+  laboratory: boolean,
+  sizeOf: (hash: Uint8Array) => number = () => 0,
+): ClusterFacts {
   const { current } = authority.membership();
   const { entries, erased } = authority.register();
   const policy = authority.policy();
@@ -98,7 +109,14 @@ export function factsOf(authority: Authority, laboratory: boolean): ClusterFacts
       .map(({ name, role, suspended, subscriber = '' }) => ({ name, role, suspended, subscriber })),
     devices: authority.devices().map((device) => {
       const { limit, lease } = authority.policyFor(device);
-      return { id: device.id, subscriber: device.subscriber, stopped: device.stop !== null, limit, lease };
+      return {
+        id: device.id,
+        subscriber: device.subscriber,
+        stopped: device.stop !== null,
+        held: device.held !== undefined,
+        limit,
+        lease,
+      };
     }),
     subscribers: [...authority.subscribers()].map(([id, { details, contacts }]) => ({
       id,
@@ -108,6 +126,7 @@ export function factsOf(authority: Authority, laboratory: boolean): ClusterFacts
     entries: [...entries.values()].map((entry) => ({
       ...entry,
       erased: entry.documents.map((hash) => erased.has(hexOf(hash))),
+      sizes: entry.documents.map(sizeOf),
     })),
   };
 }

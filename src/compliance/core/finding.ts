@@ -4,6 +4,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import type { EntryKind } from '../../register/kinds.js';
 import { civilFromDays } from '../../time/utc-label.js';
 import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
+import type { Histories } from './entry-history.js';
 import type { Past, PastRecord } from './past.js';
 
 /** From the best to the worst. */
@@ -14,11 +15,36 @@ export const languages = ['en', 'ja'] as const;
 export type Language = (typeof languages)[number];
 export type Words = Readonly<Record<Language, string>>;
 
+/**
+ * The kinds of evidence, from the strongest to the weakest: the software saw it itself; several people signed it; one person says so.
+ */
+export const bases = ['observed', 'signed', 'declared'] as const;
+export type Basis = (typeof bases)[number];
+
+export const basisWords: Readonly<Record<Basis, { readonly name: Words; readonly meaning: Words }>> = {
+  observed: {
+    name: { en: 'observed', ja: '観測' },
+    meaning: { en: 'observed by the software', ja: 'ソフトウェアが観測' },
+  },
+  signed: {
+    name: { en: 'signed', ja: '複数署名' },
+    meaning: { en: 'signed by several people', ja: '複数人が署名' },
+  },
+  declared: {
+    name: { en: 'declared', ja: '申告' },
+    meaning: { en: 'declared by one person', ja: '1 人が申告' },
+  },
+};
+
 export interface Finding {
   readonly colour: Colour;
   /** Null: the whole TAA. */
   readonly site: string | null;
   readonly says: Words;
+  /** The kind of its evidence; null if it has none. */
+  readonly basis: Basis | null;
+  /** The people whose word it is; empty for what was observed. */
+  readonly signers: readonly string[];
   /** Its evidence: leaves of the log, and numbers of entries of the register. */
   readonly records: readonly number[];
   readonly entries: readonly number[];
@@ -38,6 +64,9 @@ export interface Wanted {
 export interface Scene {
   readonly facts: ClusterFacts;
   readonly past: Past;
+  readonly histories: Histories;
+  /** By the hexadecimal hash of a document, the kinds of entries for which it stands. */
+  readonly kindsByDocument: ReadonlyMap<string, ReadonlySet<EntryKind>>;
   /** Time of the last record: nobody's clock decides a colour. */
   readonly now: PosixSeconds;
 }
@@ -45,20 +74,38 @@ export interface Scene {
 export type Check = (scene: Scene) => readonly Finding[];
 
 interface More {
+  /** By default, records are observations. */
+  readonly basis?: Basis;
+  readonly signers?: readonly string[];
   readonly site?: string | null;
   readonly records?: readonly (Pick<PastRecord, 'leaf'> | undefined)[];
   readonly entries?: readonly number[];
   readonly remedy?: readonly string[];
 }
 
-export const finding = (colour: Colour, en: string, ja: string, more: More = {}): Finding => ({
-  colour,
-  site: more.site ?? null,
-  says: { en, ja },
-  records: (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf])),
-  entries: more.entries ?? [],
-  remedy: colour === 'green' ? [] : (more.remedy ?? []),
+export function finding(colour: Colour, en: string, ja: string, more: More = {}): Finding {
+  const records = (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf]));
+  return {
+    colour,
+    site: more.site ?? null,
+    says: { en, ja },
+    basis: more.basis ?? (records.length === 0 ? null : 'observed'),
+    signers: more.signers ?? [],
+    records,
+    entries: more.entries ?? [],
+    remedy: colour === 'green' ? [] : (more.remedy ?? []),
+  };
+}
+
+/** For a finding that rests on what people say. */
+export const signedBy = (signers: readonly string[]): Required<Pick<More, 'basis' | 'signers'>> => ({
+  basis: signers.length > 1 ? 'signed' : 'declared',
+  signers,
 });
+
+/** A row is as well shown as its weakest evidence. */
+export const weakestOf = (findings: readonly Pick<Finding, 'basis'>[]): Basis | null =>
+  bases.findLast((basis) => findings.some((one) => one.basis === basis)) ?? null;
 
 export const green = (en: string, ja: string, more: More): Finding => finding('green', en, ja, more);
 export const amber = (en: string, ja: string, more?: More): Finding => finding('amber', en, ja, more);
@@ -95,7 +142,7 @@ export const policyRecord = ({ past }: Scene): Pick<PastRecord, 'leaf'> =>
   past.newest({ type: 'clusterPolicy' }) ?? { leaf: 0 };
 
 export const policyChange = ({ facts }: Scene): string =>
-  `taactl policy change FILE --based-on ${facts.policy.version}`;
+  `taactl policy change POLICY_FILE --based-on ${facts.policy.version}`;
 
 // ---- lengths and values in sentences -------------------------------------------------------------------------------
 
@@ -104,14 +151,13 @@ export const HOUR = 3_600;
 export const DAY = 24 * HOUR;
 export const YEAR = 366 * DAY;
 
-/** One daily report of a node may be missed. */
-export const REPORT_LASTS = 2 * DAY;
-export const REPORT_NOW = 'systemctl reload taad';
-
 export function dateOf(time: PosixSeconds): string {
   const { year, month, day } = civilFromDays(Math.floor(time / DAY));
   return [year, month, day].map((part) => String(part).padStart(2, '0')).join('-');
 }
+
+/** @param day since 1970-01-01 */
+export const dayText = (day: number): string => dateOf(day * DAY);
 
 export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
 

@@ -3,34 +3,35 @@
 import { posixLabel } from '../../base/calendar.js';
 import { colours as inks } from '../../report/rendering/colours.js';
 import { escapeHtml } from '../../report/rendering/html.js';
-import { colours, type Colour, type Finding, type Language } from './finding.js';
-import { colourAt, countOf, type JudgedRow, type Table } from './table.js';
+import { bases, basisWords, colours, type Colour, type Finding, type Language } from './finding.js';
+import {
+  basisHtml,
+  configurationHtml,
+  documentHtml,
+  link,
+  registerHtml,
+  type Entries,
+} from './page-parts.js';
+import { colourAt, countOf, greenBy, type JudgedRow, type Table } from './table.js';
 
 export const pageNames: Readonly<Record<Language, string>> = { ja: 'index.html', en: 'index.en.html' };
-
-/** An entry of the register as an export has it. A document without a path was erased, or is not for examiners. */
-export interface ExportedEntry {
-  readonly title: string;
-  readonly documents: readonly { readonly name: string; readonly path: string | null }[];
-}
-
-type Entries = ReadonlyMap<number, ExportedEntry>;
 
 const words = {
   en: {
     other: '日本語',
     asOf: (time: string, size: number) => `As of ${time}, from ${size} records of the audit log`,
+    timeless: 'The cluster has no time yet, because no clock has synchronised',
+    greenBy: 'Green rows, by their weakest evidence:',
     laboratory:
       'This is a laboratory. It shows the software, and proves nothing of UTC(NICT) or of any business.',
     green: 'shown by evidence',
-    amber: 'due soon, or partly shown',
-    red: 'missing or overdue',
+    amber: 'weak, due soon, or partly shown',
+    red: 'missing, failed or overdue',
     caution:
       'The table says what records and registered documents there are. What a document says, and whether a criterion is met, is for the examiner to judge.',
-    head: ['Row', 'Criterion and evidence', 'TAA'],
+    head: ['Row', 'Criterion and evidence', 'Basis', 'TAA'],
     record: 'record',
     entry: 'entry',
-    withheld: 'not included',
     verify: 'Verifying this folder offline',
     how: [
       'Take the genesis file and the fingerprint of this export from the TAA by another way than this folder.',
@@ -41,17 +42,18 @@ const words = {
   ja: {
     other: 'English',
     asOf: (time: string, size: number) => `${time} 時点、監査ログの記録 ${size} 件に基づく`,
+    timeless: '時計が一度も同期していないため、クラスタの時刻はまだありません',
+    greenBy: '○の項目の内訳（最も弱い証跡の種類別）：',
     laboratory:
       'これは試験環境です。ソフトウェアの動作を示すもので、UTC(NICT) や実際の業務については何も証明しません。',
     green: '証跡あり',
-    amber: '期限間近、または一部未確認',
-    red: '不足、または期限超過',
+    amber: '不十分、期限間近、または一部未確認',
+    red: '不足、不合格、または期限超過',
     caution:
       'この表は、どの記録と登録文書があるかを示します。文書の内容と基準への適合は、審査で判断されるものです。',
-    head: ['項番', '基準と証跡', '全体'],
+    head: ['項番', '基準と証跡', '種類', '全体'],
     record: '記録',
     entry: '台帳',
-    withheld: '未収録',
     verify: 'このフォルダをオフラインで検証する',
     how: [
       'genesis ファイルとこのエクスポートのフィンガープリントは、このフォルダとは別の経路で TAA から受け取ってください。',
@@ -88,18 +90,20 @@ li span { display: inline-block; width: 4.5mm; margin-right: 1.5mm; text-indent:
 small { color: ${inks.quiet}; font-size: 8.5pt; }
 small a { display: inline-block; text-indent: 0; }
 pre { background: ${inks.shade}; padding: 3mm; white-space: pre-wrap; }
+.basis { font-style: normal; font-size: 8pt; padding: 0 1.2mm; border: 1px solid ${inks.quiet}; border-radius: 1mm; white-space: nowrap; }
+.observed { background: ${inks.accent}; border-color: ${inks.accent}; color: #fff; }
+.signed { color: ${inks.accent}; border: 2px solid ${inks.accent}; }
+.declared { border-style: dashed; }
+img { width: 100%; }
 .green { background: #dff0e2; color: #14532d; }
 .amber { background: #fdecc8; color: #713f12; }
 .red { background: #fadcd9; color: #8c1d18; }
 `;
 
-const link = (path: string, text: string): string =>
-  `<a href="${escapeHtml(path.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(text)}</a>`;
-
 export function pageOf(table: Table, entries: Entries, language: Language): string {
   const say = words[language];
   const title = escapeHtml(table.title[language]);
-  const [id, criterion, whole] = say.head;
+  const [id, criterion, basis, whole] = say.head;
   const sites = [whole, ...table.sites].map((site) => `<th class="site">${escapeHtml(site)}</th>`).join('');
   const counts = colours.map(
     (colour) => `<p class="${colour}"><b>${signs[colour]} ${countOf(table, colour)}</b> ${say[colour]}</p>`,
@@ -109,21 +113,24 @@ export function pageOf(table: Table, entries: Entries, language: Language): stri
     `<html lang="${language}">`,
     '<meta charset="utf-8">',
     '<meta name="viewport" content="width=device-width">',
-    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
+    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src 'self' file:; style-src 'unsafe-inline'">`,
     `<title>${title}</title>`,
     `<style>${style}</style>`,
     `<nav>${link(pageNames[language === 'en' ? 'ja' : 'en'], say.other)}</nav>`,
     `<h1>${title}</h1>`,
-    `<p><b>${escapeHtml(table.cluster)}</b> · ${say.asOf(posixLabel(table.time), table.size)} · <a href="#verify">${say.verify}</a></p>`,
+    `<p><b>${escapeHtml(table.cluster)}</b> · ${table.time > 0 ? say.asOf(posixLabel(table.time), table.size) : say.timeless} · <a href="#verify">${say.verify}</a></p>`,
     ...(table.laboratory ? [`<p class="notice">${say.laboratory}</p>`] : []),
     `<div class="counts">${counts.join('')}</div>`,
+    `<p>${say.greenBy} ${bases.map((one) => `${basisHtml(one, language)} ${basisWords[one].meaning[language]} <b>${greenBy(table, one)}</b>`).join(' · ')}</p>`,
     `<p>${say.caution}</p>`,
     ...table.sections.flatMap((section) => [
       `<h2>${escapeHtml(section.title[language])}</h2>`,
-      `<table><thead><tr><th>${id}</th><th>${criterion}</th>${sites}</tr></thead>`,
-      ...section.rows.map((row) => rowHtml(row, table.sites, entries, language)),
+      `<table><thead><tr><th>${id}</th><th>${criterion}</th><th class="site">${basis}</th>${sites}</tr></thead>`,
+      ...section.rows.map((row) => rowHtml(row, table, entries, language)),
       '</table>',
     ]),
+    configurationHtml(table, language),
+    registerHtml(table, entries, language),
     `<h2 id="verify">${say.verify}</h2>`,
     '<pre>taactl compliance verify FOLDER --genesis GENESIS --fingerprint FINGERPRINT</pre>',
     ...say.how.map((text) => `<p>${escapeHtml(text)}</p>`),
@@ -132,30 +139,27 @@ export function pageOf(table: Table, entries: Entries, language: Language): stri
   ].join('\n');
 }
 
-function rowHtml(row: JudgedRow, sites: readonly string[], entries: Entries, language: Language): string {
-  const cells = [null, ...sites].map((site) => {
+function rowHtml(row: JudgedRow, table: Table, entries: Entries, language: Language): string {
+  const cells = [null, ...table.sites].map((site) => {
     const colour = colourAt(row, site);
     return colour === null ? '<td class="site"></td>' : `<td class="site ${colour}">${signs[colour]}</td>`;
   });
   return [
     `<tr><td class="id ${row.colour}">${escapeHtml(row.id)}</td><td><b>${escapeHtml(row.title[language])}</b><ul>`,
-    ...row.findings.map((found) => findingHtml(found, entries, language)),
-    `</ul></td>${cells.join('')}</tr>`,
+    ...row.findings.map((found) => findingHtml(found, table, entries, language)),
+    `</ul></td><td class="site">${basisHtml(row.basis, language)}</td>${cells.join('')}</tr>`,
   ].join('\n');
 }
 
-function findingHtml(found: Finding, entries: Entries, language: Language): string {
+function findingHtml(found: Finding, table: Table, entries: Entries, language: Language): string {
   const say = words[language];
   const evidence = [
+    ...(found.basis === null ? [] : [basisHtml(found.basis, language, found.signers)]),
     ...found.entries.flatMap((number) => {
       const { title = '', documents = [] } = entries.get(number) ?? {};
       return [
         `${say.entry} ${number} <bdi>${escapeHtml(title)}</bdi>`,
-        ...documents.map(({ name, path }) =>
-          path === null
-            ? `<bdi>${escapeHtml(name)}</bdi> (${say.withheld})`
-            : `<bdi>${link(path, name)}</bdi>`,
-        ),
+        ...documents.map((document) => documentHtml(document, table, language)),
       ];
     }),
     ...found.records.map((leaf) => link(`records/${leaf}.json`, `${say.record} ${leaf}`)),

@@ -17,6 +17,8 @@ export interface Question {
   readonly limit: number;
   /** None before this leaf. */
   readonly start: number;
+  /** So many of the oldest instead. */
+  readonly oldest?: boolean;
 }
 
 export interface Leaf {
@@ -38,8 +40,8 @@ const FEW_RECORDS = 4;
 /** Records for each device that make a round, with some to spare. */
 const ROUND = 1.25;
 
-const keyOf = ({ filter: { type, node, device, person }, limit, start }: Question): string =>
-  JSON.stringify([type, node, device, person, limit, start]);
+const keyOf = ({ filter: { type, node, device, person }, limit, start, oldest }: Question): string =>
+  JSON.stringify([type, node, device, person, limit, start, oldest]);
 
 export class Past {
   readonly #answers = new Map<string, readonly PastRecord[]>();
@@ -47,9 +49,24 @@ export class Past {
 
   /** The newest first. */
   records(filter: Question['filter'], limit: number, start = 0): readonly PastRecord[] {
-    const key = keyOf({ filter, limit, start });
-    const answer = this.#answers.get(key);
-    if (answer === undefined) this.#open.set(key, { filter, limit, start });
+    return this.#ask({ filter, limit, start });
+  }
+
+  /** The oldest of the first `most` from a leaf on that is meant. It is nearly always among the first few. */
+  firstWhere(
+    filter: Question['filter'],
+    start: number,
+    most: number,
+    isMeant: (record: PastRecord) => boolean,
+  ): PastRecord | undefined {
+    const among = (limit: number) => this.#ask({ filter, limit, start, oldest: true });
+    const few = among(FEW_RECORDS);
+    return few.findLast(isMeant) ?? (few.length < FEW_RECORDS ? undefined : among(most).findLast(isMeant));
+  }
+
+  #ask(question: Question): readonly PastRecord[] {
+    const answer = this.#answers.get(keyOf(question));
+    if (answer === undefined) this.#open.set(keyOf(question), question);
     return answer ?? [];
   }
 

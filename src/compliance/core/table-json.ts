@@ -1,26 +1,34 @@
 /** The table for programs: what `taactl compliance status -o json` prints, and an export holds. */
 
 import { posixLabel } from '../../base/calendar.js';
-import { colourAt, countOf, rowsOf, type Table } from './table.js';
+import { colourAt, countOf, greenBy, rowsOf, type Table } from './table.js';
 
 export const jsonOf = (table: Table) => ({
   scheme: table.title,
   cluster: table.cluster,
   laboratory: table.laboratory,
-  time: posixLabel(table.time),
+  time: table.time > 0 ? posixLabel(table.time) : null,
   size: String(table.size),
   sites: table.sites,
   counts: { green: countOf(table, 'green'), amber: countOf(table, 'amber'), red: countOf(table, 'red') },
+  greenByBasis: {
+    observed: greenBy(table, 'observed'),
+    signed: greenBy(table, 'signed'),
+    declared: greenBy(table, 'declared'),
+  },
   rows: rowsOf(table).map((row) => ({
     id: row.id,
     title: row.title,
     software: row.software,
     colour: row.colour,
+    basis: row.basis,
     sites: Object.fromEntries(table.sites.map((site) => [site, colourAt(row, site)])),
-    findings: row.findings.map(({ colour, site, says, records, entries, remedy }) => ({
+    findings: row.findings.map(({ colour, site, says, basis, signers, records, entries, remedy }) => ({
       colour,
       site,
       says,
+      basis,
+      signers,
       records: records.map(String),
       entries,
       remedy,

@@ -1,27 +1,47 @@
 /** The table of a scheme, row × site: a function of the replicated state and of the log, and of nothing else. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
+import { kindsByDocument } from '../../register/doubtful-files.js';
 import { checks } from './checks/index.js';
+import { newestReports, type Reported } from './checks/node-reports.js';
 import { entryFindings } from './checks/register.js';
 import { sitesOf, type ClusterFacts } from './cluster-facts.js';
-import { DAY, needsVersion6, worstOf, type Colour, type Finding, type Scene, type Words } from './finding.js';
+import { forgottenCeremonies, historiesIn, withFilingDays } from './entry-history.js';
+import {
+  colours,
+  DAY,
+  needsVersion6,
+  weakestOf,
+  worstOf,
+  type Basis,
+  type Colour,
+  type Finding,
+  type Scene,
+  type Words,
+} from './finding.js';
 import type { Past } from './past.js';
+import { rankOf } from './remedies.js';
 import type { Row, Scheme } from './scheme.js';
 
 export interface Table {
   readonly title: Words;
   readonly cluster: string;
   readonly laboratory: boolean;
-  /** Of the last record, and how many there are. */
+  /** Of the last record, and how many there are. The time is 0 until the first clock has synchronised. */
   readonly time: PosixSeconds;
   readonly size: number;
   readonly sites: readonly string[];
   readonly sections: readonly { readonly title: Words; readonly rows: readonly JudgedRow[] }[];
+  /** What it was judged from, for the examiner's pages. */
+  readonly scene: Omit<Scene, 'past'>;
+  readonly reports: readonly Reported[];
 }
 
 export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
   /** The worst of its findings. */
   readonly colour: Colour;
+  /** The weakest kind of evidence among its findings; null if none has any, or the row is red. */
+  readonly basis: Basis | null;
   /** Rows that rest on the same check share the same objects. */
   readonly findings: readonly Finding[];
 }
@@ -29,10 +49,17 @@ export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
 /** Only valid if it leaves no question of `past` unanswered. @throws CborError for a record that is not as its type says */
 export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table {
   const last = past.newest({});
-  const now = last?.time ?? 0;
+  const now = Math.max(0, last?.time ?? 0);
+  const histories = historiesIn(past);
+  const entries = withFilingDays(
+    [...forgottenCeremonies(given.entries, histories), ...given.entries],
+    histories,
+  );
   const devices = byId(inService({ facts: given, past, now }));
-  const facts = { ...given, members: byId(given.members), devices };
-  const judge = rowJudge({ facts, past, now });
+  const facts = { ...given, members: byId(given.members), devices, entries };
+  const inUse = entries.filter(({ outcome }) => (outcome ?? 'done') === 'done');
+  const scene = { facts, past, now, histories, kindsByDocument: kindsByDocument(inUse) };
+  const judge = rowJudge(scene);
   return {
     title: scheme.title,
     cluster: facts.cluster,
@@ -41,6 +68,8 @@ export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table 
     size: last === undefined ? 0 : last.leaf + 1,
     sites: sitesOf(facts),
     sections: scheme.sections.map(({ title, rows }) => ({ title, rows: rows.map(judge) })),
+    scene,
+    reports: newestReports(scene),
   };
 }
 
@@ -49,12 +78,18 @@ const RETIRED_AFTER = 90 * DAY;
 const STOPS = 256;
 
 /** A device that was measured stays registered for ever. One that is stopped for long has left, and is owed no drill and no contract. */
-function inService({ facts: { devices }, past, now }: Scene): ClusterFacts['devices'] {
+function inService({
+  facts: { devices },
+  past,
+  now,
+}: Pick<Scene, 'facts' | 'past' | 'now'>): ClusterFacts['devices'] {
   if (!devices.some(({ stopped }) => stopped)) return devices;
   const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
   const lately = new Set(recent.map(({ fields }) => fields.text('device')));
   // With so many there may be more.
-  return recent.length === STOPS ? devices : devices.filter(({ id, stopped }) => !stopped || lately.has(id));
+  return recent.length === STOPS
+    ? devices
+    : devices.filter(({ id, stopped, held }) => !stopped || held || lately.has(id));
 }
 
 /** In which order somebody lists them must not show in the table. */
@@ -79,7 +114,8 @@ function rowJudge(scene: Scene): (row: Row) => JudgedRow {
     ];
     // Several checks may miss the same thing.
     const findings = [...new Map(all.map((found) => [identityOf(found), found])).values()];
-    return { id, title, software, colour: worstOf(findings), findings };
+    const colour = worstOf(findings);
+    return { id, title, software, colour, basis: colour === 'red' ? null : weakestOf(findings), findings };
   };
 }
 
@@ -96,16 +132,17 @@ export function colourAt({ findings }: JudgedRow, site: string | null): Colour |
 export const countOf = (table: Table, colour: Colour): number =>
   rowsOf(table).filter((row) => row.colour === colour).length;
 
+/** Green rows whose weakest evidence is of this kind. */
+export const greenBy = (table: Table, basis: Basis): number =>
+  rowsOf(table).filter((row) => row.colour === 'green' && row.basis === basis).length;
+
 export interface Task {
   readonly finding: Finding;
   /** Those that it keeps from being green. */
   readonly rows: readonly string[];
 }
 
-/** After a change of the policy, other remedies may need a second signature. The TAA policy states what the others set. */
-const DONE_LAST = ['taactl policy change', 'taactl practice'];
-
-/** Each thing that is not green once, red first, in the order in which it is best done. */
+/** Each thing that is not green once, in the order in which it has to be done. Those with the same remedy stand together. */
 export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
   const tasks = new Map<string, Task>();
   for (const { id, findings } of rows)
@@ -113,9 +150,12 @@ export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
       const key = identityOf(finding);
       tasks.set(key, { finding, rows: [...(tasks.get(key)?.rows ?? []), id] });
     }
-  const rank = ({ finding: { colour, remedy } }: Task): number =>
-    colour === 'amber'
-      ? DONE_LAST.length
-      : DONE_LAST.findLastIndex((start) => remedy.some((line) => line.startsWith(start)));
-  return [...tasks.values()].sort((a, b) => rank(a) - rank(b));
+  const rank = ({ finding }: Task): number =>
+    rankOf(finding.remedy) * colours.length - colours.indexOf(finding.colour);
+  const byRemedy = new Map<string, Task[]>();
+  for (const task of [...tasks.values()].sort((a, b) => rank(a) - rank(b))) {
+    const key = task.finding.remedy.join('\n');
+    byRemedy.set(key, [...(byRemedy.get(key) ?? []), task]);
+  }
+  return [...byRemedy.values()].flat();
 }

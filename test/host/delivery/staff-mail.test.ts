@@ -42,7 +42,7 @@ staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
   }
   const letters = (await server.messages(3, 'ops@taa.example')).map(({ raw }) => readMail(raw).text);
   t.deepEqual(letters.map((text) => /expire[sd]/.exec(text)?.[0]).sort(), ['expired', 'expires', 'expires']);
-  t.regex(letters.join(), /台帳 1.*火災報知.*\nEntry 1 .*\n +taactl register change 1 --until/);
+  t.regex(letters.join(), /台帳 1.*火災報知.*\nEntry 1 .*\n +taactl register change 1 --from DAY/);
   t.notRegex(letters.join(), /Training/);
   t.regex(readMail((await server.messages(3, 'desk@taa.example'))[0]?.raw ?? '').text, /Entry 2 +Training/);
 });

@@ -16,12 +16,16 @@ import {
   policyChange,
   policyRecord,
   red,
+  signedBy,
   someOf,
   YEAR,
   type Check,
   type Finding,
+  type Scene,
 } from '../finding.js';
+import { signaturesIn } from '../entry-history.js';
 import type { PastRecord } from '../past.js';
+import { RESTART } from '../remedies.js';
 
 /** Monitors and the clock of the host are compared, too, and some of them more often than the reference. */
 const COMPARISONS = 128;
@@ -41,6 +45,15 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
       }),
     ];
   const { fields } = record;
+  const state = fields.text('state');
+  // A comparison may agree while the clock is latched by an earlier fault.
+  if (state !== 'synchronised' && state !== 'holdover')
+    return [
+      red(`its clock is ${state}, and serves no time`, `時計の状態が ${state} で、時刻を配信していません`, {
+        records: [record],
+        remedy,
+      }),
+    ];
   const stated = `${fields.text('source')} = ${millisecondsOf(fields.int64('offset'))} ± ${millisecondsOf(fields.int64('uncertainty'))}`;
   const colour = levels[fields.text('level')] ?? 'red';
   return [finding(colour, `TAA clock − ${stated}`, `TAA 時計 − ${stated}`, { records: [record], remedy })];
@@ -60,7 +73,10 @@ export const clocksStopThemselves: Check = (scene) => {
 
 export const sourceNamed: Check = (scene) => {
   const { sourceName: name, sourceOid: oid } = scene.facts.policy;
-  const more = { records: [policyRecord(scene)], remedy: [policyChange(scene)] };
+  const changed = scene.past.newest({ type: 'clusterPolicy' });
+  // The name and the OID are what people typed. One administrator signs the genesis.
+  const signers = changed === undefined ? [] : signaturesIn(scene.past)(changed).signers;
+  const more = { records: [policyRecord(scene)], remedy: [policyChange(scene)], ...signedBy(signers) };
   if (scene.facts.laboratory)
     return [
       amber('a laboratory is not linked to UTC(NICT)', '試験環境は UTC(NICT) に結び付いていません', {
@@ -70,8 +86,8 @@ export const sourceNamed: Check = (scene) => {
   return [
     oid === ''
       ? amber(
-          `certificates name ${name} without an OID; set sourceOid`,
-          `証明書の時刻源 ${name} に OID がありません。sourceOid を設定してください`,
+          `certificates name ${name} without an OID; put sourceOid into the policy`,
+          `証明書の時刻源 ${name} に OID がありません。ポリシーに sourceOid を設定してください`,
           more,
         )
       : green(`certificates name ${name}, ${oid}`, `証明書は時刻源 ${name}（${oid}）を明記します`, more),
@@ -93,17 +109,40 @@ export const faultsRecorded: Check = ({ past }) => {
   ];
 };
 
-export const leapSecondsChecked = ofEachNode(({ past, now }, { id }) => {
+/** Those of three nodes in an hour. */
+const WHILE_TIME_STANDS = 1_024;
+
+/**
+ * A node checks as soon as it starts, before it knows the time. If no leader knows it either, cluster time is 0, or stands where the
+ * cluster last ran. Such a check is dated by the first comparison after which cluster time has moved.
+ */
+function timeOfCheck({ past, now }: Scene, { leaf, time, fields }: PastRecord): number {
+  const clock = fields.value('clock');
+  const knewTime = isMap(clock) && Number(clock.get('best')) > 0;
+  if (now - time <= 2 * DAY || (knewTime && time > 0)) return time;
+  return (
+    past.firstWhere({ type: 'clockComparison' }, leaf, WHILE_TIME_STANDS, (next) => next.time > time)?.time ??
+    (time > 0 ? time : now)
+  );
+}
+
+export const leapSecondsChecked = ofEachNode((scene, { id }) => {
+  const { past, now } = scene;
   const record = past.newest({ type: 'leapCheck', node: id });
   const look = { records: [record], remedy: ['taactl clock leap show'] };
-  if (record === undefined || now - record.time > 2 * DAY)
+  const checked = record === undefined ? -Infinity : timeOfCheck(scene, record);
+  // A node checks when it starts.
+  if (record === undefined || now - checked > 2 * DAY)
     return [
-      red('no check for leap seconds in the last two days', '直近 2 日間にうるう秒の確認がありません', look),
+      red('no check for leap seconds in the last two days', '直近 2 日間にうるう秒の確認がありません', {
+        ...look,
+        remedy: [RESTART],
+      }),
     ];
   const { fields } = record;
   if (fields.text('phase') === 'doubtful')
     return [red('a midnight passed in doubt', 'うるう秒の有無が不明のまま月末を過ぎました', look)];
-  const more = { ...look, remedy: ['taactl clock leap approve --file leap-seconds.list --source TEXT'] };
+  const more = { ...look, remedy: ['taactl clock leap approve --file LEAP_SECONDS_LIST --source TEXT'] };
   if (fields.value('approved') === false)
     return [
       red(
@@ -113,13 +152,14 @@ export const leapSecondsChecked = ofEachNode(({ past, now }, { id }) => {
       ),
     ];
   const left = fields.int('daysLeft');
-  const end = dateOf(record.time + left * DAY);
+  const end = dateOf(checked + left * DAY);
+  const [en, ja] = now > 0 ? [`on ${end}`, `${end} `] : [`in ${left} days`, `${left} 日後`];
   const colour = left < 0 ? 'red' : left < 30 ? 'amber' : 'green';
   return [
     finding(
       colour,
-      `checks daily, by a list that ends on ${end}`,
-      `毎日確認しています。一覧の期限は ${end} です`,
+      `checks daily, by a list that ends ${en}`,
+      `毎日確認しています。一覧の期限は ${ja}です`,
       more,
     ),
   ];
@@ -128,7 +168,7 @@ export const leapSecondsChecked = ofEachNode(({ past, now }, { id }) => {
 // ---- audited clocks ------------------------------------------------------------------------------------------------
 
 const noDevice = red('no device is registered', '対象機器が登録されていません', {
-  remedy: ['taactl client register --client-cert FILE --subscriber ID'],
+  remedy: ['taactl client register --client-cert TSA_CERTIFICATE --subscriber ID'],
 });
 
 const withDevices =
@@ -147,7 +187,30 @@ const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Ch
     ];
   });
 
-export const devicesMeasured = lately('measurement', 'measurement of a device', '対象機器の計測');
+const anyMeasured = lately('measurement', 'measurement of a device', '対象機器の計測');
+
+/** One device that is measured does not show that the others are served. */
+export const devicesMeasured: Check = (scene) => {
+  const { facts, past, now } = scene;
+  const found = anyMeasured(scene);
+  if (found.some(({ colour }) => colour !== 'green')) return found;
+  const measurementOf = past.newestOfEach('measurement', facts.devices.length);
+  const silent = facts.devices
+    .filter(({ id, stopped }) => !stopped && now - (measurementOf(id)?.time ?? 0) > DAY)
+    .map(({ id }) => id);
+  if (silent.length === 0) return found;
+  return [
+    ...found,
+    amber(
+      `not measured in the last 24 hours, and not stopped: ${someOf(silent)}`,
+      `停止中でないのに直近 24 時間の計測がない機器：${someOf(silent)}`,
+      {
+        remedy: ['taactl client list'],
+      },
+    ),
+  ];
+};
+
 export const certificatesIssued = lately('certificate', 'certificate', '時刻差証明書の発行');
 
 /** Two for each device that there can be. */
@@ -160,8 +223,8 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
     last.set(record.fields.text('device'), record);
   const olderThan = (age: number): readonly string[] =>
     facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
-  const drill = ([id = '']: readonly string[]) => ({
-    remedy: [`taactl drill stop ${id}`],
+  const drill = (ids: readonly string[]) => ({
+    remedy: ids.slice(0, FEW).map((id) => `taactl drill stop ${id}`),
   });
   const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY)];
   if (never.length > 0)

@@ -15,36 +15,49 @@ import {
   someOf,
   YEAR,
   type Check,
+  type Finding,
   type Scene,
 } from '../finding.js';
 import { secondsOf, type PastRecord } from '../past.js';
-import { entriesAt, opening } from './register.js';
+import { ADD_NODE, BACKUP, REGISTER_ADMIN } from '../remedies.js';
+import { explainedAfter, explaining } from './incidents.js';
+import { withoutSafeguards } from './node-reports.js';
 
-const REGISTER_ADMIN = 'taactl person register ADMIN_CERTIFICATE';
-const READ_AS_AUDITOR = 'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY';
+const READ_AS_AUDITOR =
+  'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY --passphrase-file AUDITOR_PASSPHRASE_FILE';
 
 export const severalSign = sinceVersion6((scene) => {
   const { policy, people } = scene.facts;
   const { signatures, approvers } = policy;
   const records = [policyRecord(scene)];
-  if (signatures < 2)
-    return [
-      red(
-        'one person alone can permit anything; put "approvals: { permits: 2 }" into the policy',
-        '1 人の署名だけで許可の指示を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
-        { records, remedy: [REGISTER_ADMIN, policyChange(scene)] },
-      ),
-    ];
-  // Fewer people than signatures: then fewer signatures do.
+  // With fewer people than signatures, fewer signatures do.
   const able = people.filter(
     ({ role, suspended }) => !suspended && [...approvers, 'admin'].includes(role),
   ).length;
+  const needed = Math.max(2, signatures);
+  const faults = [
+    able < needed &&
+      red(
+        `${needed} people must be able to sign what permits something, and ${able} can`,
+        `許可の指示に署名できる人が ${needed} 人必要ですが、${able} 人しかいません`,
+        {
+          records,
+          remedy: [REGISTER_ADMIN],
+        },
+      ),
+    signatures < 2 &&
+      red(
+        'one person alone can permit anything; put "approvals: { permits: 2 }" into the policy',
+        '1 人の署名だけで許可の指示を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
+        { records, remedy: [policyChange(scene)] },
+      ),
+  ].filter((fault) => fault !== false);
+  if (faults.length > 0) return faults;
   return [
-    finding(
-      able < signatures ? 'red' : 'green',
+    green(
       `what permits takes ${signatures} signatures, of ${able} people; nobody approves their own order`,
       `許可の指示には ${able} 人中 ${signatures} 人の署名が必要で、自己承認はできません`,
-      { records, remedy: [REGISTER_ADMIN] },
+      { records },
     ),
   ];
 });
@@ -105,9 +118,6 @@ const lastOf = ({ now }: Scene, records: readonly (PastRecord | undefined)[]): P
     .flatMap((one) => (one !== undefined && now - one.time <= YEAR ? [one] : []))
     .sort((a, b) => b.leaf - a.leaf)[0];
 
-const closedIncidentAfter = (scene: Scene, { leaf }: PastRecord) =>
-  entriesAt(scene, 'incident', 'reported').find(({ opened, closed }) => opened > leaf && closed !== null);
-
 export const logTamperEvident: Check = (scene) => {
   const { facts, past } = scene;
   const types = ['forkEvidence', 'diverged', 'membershipAnomaly'] as const;
@@ -115,13 +125,9 @@ export const logTamperEvident: Check = (scene) => {
     scene,
     types.map((type) => past.newest({ type })),
   );
-  if (doubt !== undefined && closedIncidentAfter(scene, doubt) === undefined) {
+  if (doubt !== undefined && explainedAfter(scene, doubt.leaf).length === 0) {
     const what = `${doubt.fields.text('type')}, ${dateOf(doubt.time)}`;
-    const remedy = [
-      'taactl audit verify',
-      'taactl register open incident --title TITLE --responsible NAME',
-      'taactl register close NUMBER --reason TEXT',
-    ];
+    const remedy = ['taactl audit verify', ...explaining()];
     return [
       red(`nodes disagreed about the log (${what})`, `ノード間でログが食い違いました（${what}）`, {
         records: [doubt],
@@ -135,82 +141,10 @@ export const logTamperEvident: Check = (scene) => {
       length < 2 ? 'amber' : 'green',
       `records are leaves of one signed Merkle tree; sites that keep it: ${length}`,
       `記録は署名付きのマークル木に収められ、${length} 拠点が保管しています`,
-      { records: [{ leaf: 0 }, doubt], remedy: ['taactl node add MEMBER --reason TEXT'] },
+      { records: [{ leaf: 0 }, doubt], remedy: [ADD_NODE] },
     ),
   ];
 };
-
-export const compromisesHandled = sinceVersion6((scene) => {
-  const last = lastOf(scene, [scene.past.newest({ type: 'keyCompromised' })]);
-  if (last === undefined)
-    return [
-      green(
-        'no key was reported as compromised within a year; one that is, every node refuses at once',
-        '1 年以内に鍵の危殆化の報告はありません。報告された鍵は全ノードが直ちに拒否します',
-        { records: [{ leaf: 0 }] },
-      ),
-    ];
-  const date = dateOf(last.time);
-  const incident = closedIncidentAfter(scene, last);
-  return [
-    incident === undefined
-      ? amber(
-          `a key is refused since ${date}; have its certificate revoked, then close the incident`,
-          `${date} から鍵を拒否しています。証明書の失効を請求し、障害の記録を完了してください`,
-          {
-            records: [last],
-            remedy: ['taactl register list --kind incident', 'taactl register close NUMBER --reason TEXT'],
-          },
-        )
-      : green(
-          `a key is refused since ${date}, and the incident closed`,
-          `${date} から鍵を拒否しており、障害の記録は完了しています`,
-          {
-            records: [last],
-            entries: [incident.number],
-          },
-        ),
-  ];
-});
-
-/** Of each type, among which those are sought that end a key. */
-const ORDERS = 64;
-
-/** A node destroys its own copy of an issuing key. That all other copies are gone, only people can say. */
-export const endedKeysDestroyed = sinceVersion6((scene) => {
-  const { past } = scene;
-  const last = lastOf(scene, [
-    past.newest({ type: 'keyCompromised' }),
-    past.newest({ type: 'keyDestroyed' }),
-    past
-      .records({ type: 'membershipOrder' }, ORDERS)
-      .find(({ fields }) => /^(remove|replace)Node$/.test(fields.text('order'))),
-    past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields.text('act') === 'rotated'),
-  ]);
-  if (last === undefined)
-    return [
-      green('no key was replaced or compromised within a year', '1 年以内に交換・危殆化した鍵はありません', {
-        records: [{ leaf: 0 }],
-      }),
-    ];
-  const date = dateOf(last.time);
-  const entry = entriesAt(scene, 'key-destruction', 'held').find(({ changed }) => changed > last.leaf);
-  return [
-    entry === undefined
-      ? red(
-          `a key ended on ${date}, and its destruction is not in the register`,
-          `${date} に使用を終えた鍵の廃棄が台帳にありません`,
-          {
-            records: [last],
-            remedy: opening({ kind: 'key-destruction', site: null, subscriber: null }, 'held'),
-          },
-        )
-      : green(`the key that ended on ${date} was destroyed`, `${date} に使用を終えた鍵は廃棄済みです`, {
-          records: [last, { leaf: entry.changed }],
-          entries: [entry.number],
-        }),
-  ];
-});
 
 // ---- disasters -----------------------------------------------------------------------------------------------------
 
@@ -224,7 +158,7 @@ export const survivesSiteLoss: Check = (scene) => {
   });
   const more = {
     records: [scene.past.newest({ type: 'membershipChanged' }) ?? { leaf: 0 }],
-    remedy: ['taactl node add MEMBER --reason TEXT'],
+    remedy: [ADD_NODE],
   };
   return [
     critical.length === 0
@@ -241,15 +175,43 @@ export const survivesSiteLoss: Check = (scene) => {
   ];
 };
 
-const BACKUP = 'taad backup --config /etc/taad/taad.yaml --to DIR';
-const BACKUP_WITH_KEYS = `${BACKUP} --keys-passphrase-file FILE`;
+const BACKUP_WITH_KEYS = `${BACKUP} --keys-passphrase-file SAFE_PASSPHRASE_FILE`;
 const BACKUP_AGE = { amber: 7 * DAY, red: 14 * DAY };
+
+/** A node may write to its own volume every night, and to another one every week. */
+const BACKUPS = 32;
+
+const until = ({ fields }: PastRecord): number => secondsOf(fields.int64('until'));
+
+function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
+  const isRecent = (record: PastRecord): boolean => until(newest) - until(record) <= BACKUP_AGE.amber;
+  const elsewhere = scene.facts.members
+    .flatMap(({ id }) => scene.past.records({ type: 'backupMade', node: id }, BACKUPS))
+    .find((record) => record.fields.optionalBool('sharesVolume') === false && isRecent(record));
+  if (elsewhere !== undefined)
+    return green(
+      'a recent backup lies on another volume than the data of its node',
+      '最近のバックアップがノードのデータとは別のボリュームにあります',
+      { records: [elsewhere] },
+    );
+  if (!newest.fields.has('sharesVolume'))
+    return withoutSafeguards(
+      scene,
+      'whether a backup lies on another volume than its node',
+      'バックアップがノードとは別のボリュームにあるかどうか',
+      BACKUP,
+    );
+  return amber(
+    'every recent backup lies on the volume of its node, and would be lost with it; write one to another volume',
+    '最近のバックアップはすべてノードと同じボリュームにあり、同時に失われます。別のボリュームに作成してください',
+    { records: [newest], remedy: [BACKUP] },
+  );
+}
 
 /** Every node has the whole log, so the backup of one is enough; keys each has its own. */
 export const backedUp = sinceVersion6((scene) => {
   const { facts, past, now } = scene;
   const lastOfNode = (node: string) => past.newest({ type: 'backupMade', node });
-  const until = ({ fields }: PastRecord): number => secondsOf(fields.int64('until'));
   const [newest] = facts.members
     .flatMap(({ id }) => lastOfNode(id) ?? [])
     .sort((a, b) => until(b) - until(a));
@@ -269,6 +231,7 @@ export const backedUp = sinceVersion6((scene) => {
       `検証済みのバックアップは ${date} までを含みます`,
       { records: [newest], remedy: [BACKUP] },
     ),
+    backedUpElsewhere(scene, newest),
     ...votersOf(scene).map(({ id, site }) => {
       const record = lastOfNode(id);
       const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };

@@ -1,52 +1,94 @@
 /** What the daily reports of the nodes show. */
 
-import { readNodeReport, type ComparedClock, type NodeReport } from '../../../authority/node-report.js';
+import type { ComparedClock } from '../../../authority/node-report.js';
 import { NS_PER_S } from '../../../time/types.js';
-import {
-  amber,
-  dateOf,
-  DAY,
-  finding,
-  green,
-  millisecondsOf,
-  ofEachNode,
-  red,
-  REPORT_LASTS,
-  REPORT_NOW,
-  sinceVersion6,
-  YEAR,
-  type Check,
-  type Finding,
-  type Scene,
-} from '../finding.js';
-import { entriesAt, opening } from './register.js';
+import { isLoopback, isOfNict } from '../addresses.js';
+import { amber, dateOf, DAY, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';
+import { closing, opening, REPORT_NOW, RESTART } from '../remedies.js';
+import { evidenceOf } from './entry-evidence.js';
+import { byReport, withoutSafeguards } from './node-reports.js';
+import { entriesAt } from './register.js';
 
-/** After a change in taad.yaml. */
-const RESTART = 'systemctl restart taad';
-
-/** Nothing is concluded from a report that is too old. */
-const byReport = (check: (report: NodeReport, scene: Scene) => Finding | readonly Finding[]): Check =>
-  sinceVersion6(
-    ofEachNode((scene, { id }) => {
-      const record = scene.past.newest({ type: 'nodeReport', node: id });
-      if (record === undefined || scene.now - record.time > REPORT_LASTS) {
-        const more = { records: [record], remedy: [REPORT_NOW] };
-        return [red('no daily report in the last two days', '直近 2 日間の日次報告がありません', more)];
-      }
-      return [check(readNodeReport(record.fields), scene)]
-        .flat()
-        .map((found) => ({ ...found, records: [record.leaf, ...found.records] }));
-    }),
-  );
+const RECONFIGURE = ['sudoedit /etc/taad/taad.yaml', RESTART];
 
 export const sourceRoles = byReport(({ sources }) => {
   const named = (role: string): string =>
-    sources.flatMap((source) => (source.role === role ? [source.name] : [])).join(', ');
+    sources
+      .flatMap((source) => (source.role === role ? [`${source.name} (${source.address})`] : []))
+      .join(', ');
   return green(
     `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}`,
     `時計を制御するのは ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}`,
     {},
   );
+});
+
+/** NICT publishes its data for common view every day; a TAA that relies on them imports them at least monthly. */
+const COMMON_VIEW_LASTS = 45 * DAY;
+
+/** Anybody can name a server UTC(NICT). Only its address, or a comparison with NICT's own data, shows whose it is. */
+export const referenceIsNict = byReport(({ sources }, { past, now }) => {
+  const references = sources.filter(({ role }) => role === 'reference');
+  const others = references.filter(({ address }) => !address.split(' ').every(isOfNict));
+  const addresses = (others.length === 0 ? references : others).map(({ address }) => address).join(', ');
+  if (others.length === 0)
+    return green(
+      `its reference is a server of NICT (${addresses})`,
+      `基準時刻源は NICT のサーバ（${addresses}）です`,
+      {},
+    );
+  const compared = past.newest({ type: 'commonView' });
+  const isReceiver = others.every(({ address }) => address.startsWith('chronyd '));
+  if (isReceiver && compared !== undefined && now - compared.time <= COMMON_VIEW_LASTS)
+    return green(
+      `its reference (${addresses}) is compared with UTC(NICT) by common view, imported on ${dateOf(compared.time)}`,
+      `基準時刻源（${addresses}）はコモンビューで UTC(NICT) と比較しています（${dateOf(compared.time)} 取り込み）`,
+      { records: [compared] },
+    );
+  return amber(
+    `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); show the examiner the contract for that line, or import common-view data for a receiver`,
+    `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。回線の契約書を審査で示すか、受信機の場合はコモンビューのデータを取り込んでください`,
+  );
+});
+
+/** Notices name subscribers and their faults, and whoever has the mail account can send false ones. */
+export const mailProtected = byReport(({ safeguards }, scene) => {
+  const more = { remedy: RECONFIGURE };
+  switch (safeguards?.mail) {
+    case undefined:
+      return withoutSafeguards(scene, 'whether its mail is sent with TLS', 'メール送信に TLS を使うかどうか');
+    case 'unconfigured':
+      return [];
+    case 'tls':
+      return green('it reaches its mail server with TLS', 'メールサーバには TLS で接続します', {});
+    case 'local':
+      return green(
+        'it hands mail to a relay on its own host',
+        'メールは同じホストの中継サーバに渡します',
+        {},
+      );
+    case 'clear':
+    case 'credentialsInClear': {
+      const [en, ja] =
+        safeguards.mail === 'clear' ? ['notices', '通知'] : ['its mail password', 'メールのパスワード'];
+      return amber(
+        `it sends ${en} without TLS; set notices.smtp.tls to starttls or implicit in taad.yaml`,
+        `${ja}を TLS なしで送信しています。taad.yaml の notices.smtp.tls を starttls か implicit にしてください`,
+        more,
+      );
+    }
+  }
+});
+
+/** A site is only a name in the genesis. Nodes that reach each other over loopback share one machine. */
+export const sitesApart = byReport(({ listeners }) => {
+  const address = listeners.find((one) => one.function === 'peers')?.address ?? '';
+  return isLoopback(address.replace(/:\d+$/, ''))
+    ? amber(
+        `the other nodes reach it at ${address}, so they run on the same machine`,
+        `他のノードは ${address} でこのノードに接続しており、同じマシンで動作しています`,
+      )
+    : [];
 });
 
 export const algorithms = byReport(({ algorithms: { list, tls, exceptions } }) =>
@@ -59,47 +101,8 @@ export const algorithms = byReport(({ algorithms: { list, tls, exceptions } }) =
     : amber(
         `${exceptions.join(', ')} uses cryptography that ${list} does not have; explain it, or remove the sources with nts from taad.yaml`,
         `${exceptions.join(', ')} は ${list} にない暗号を使います。説明するか、taad.yaml から nts の時刻源を外してください`,
-        { remedy: [RESTART] },
+        { remedy: RECONFIGURE },
       ),
-);
-
-export const keysEncrypted = byReport(({ keys }) =>
-  keys.every(({ encrypted }) => encrypted)
-    ? green(
-        'its private keys are encrypted files of one account; no hardware security module',
-        '秘密鍵は専用アカウントだけが読める暗号化ファイルです（HSM は使いません）',
-        {},
-      )
-    : red(
-        'its private keys lie in the clear; encrypt them, and set keys.passphraseFile in taad.yaml',
-        '秘密鍵が平文です。暗号化し、taad.yaml に keys.passphraseFile を設定してください',
-        {
-          remedy: [
-            'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000 -in KEY -out ENCRYPTED',
-            RESTART,
-            REPORT_NOW,
-          ],
-        },
-      ),
-);
-
-/** As the node itself warns. */
-const RENEW_BEFORE = 60 * DAY;
-
-export const keysInTime = byReport(({ keys }, { now }) =>
-  keys.flatMap(({ name, algorithm, from = 0, until }) => {
-    if (until === undefined) return [];
-    const remedy =
-      name === 'issuing'
-        ? ['taactl ca renew-issuing --help', 'taactl node renew-issuing --help', REPORT_NOW]
-        : ['taactl ca issue --help', REPORT_NOW];
-    return finding(
-      until < now ? 'red' : until < now + RENEW_BEFORE ? 'amber' : 'green',
-      `its ${name} key (${algorithm}) is certified from ${dateOf(from)} until ${dateOf(until)}`,
-      `${name} 鍵（${algorithm}）の有効期間は ${dateOf(from)}〜${dateOf(until)} です`,
-      { remedy },
-    );
-  }),
 );
 
 const UPDATES = { amber: 60 * DAY, red: 90 * DAY };
@@ -115,7 +118,7 @@ export const hostUpdated = byReport(({ program, host: { system, updated } }, { n
     now - updated > UPDATES.red ? 'red' : now - updated > UPDATES.amber ? 'amber' : 'green',
     `${versions}; packages last changed on ${dateOf(updated)}`,
     `${versions}。パッケージの最終更新は ${dateOf(updated)} です`,
-    { remedy: ['apt-get update && apt-get upgrade', REPORT_NOW] },
+    { remedy: ['sudo apt-get update && sudo apt-get upgrade', REPORT_NOW] },
   );
 });
 
@@ -130,18 +133,32 @@ export const listenersApart = byReport(({ listeners }) => {
     : amber(
         `${open} listen on every address of the host; give them that of their network in taad.yaml`,
         `${open} が全アドレスで待ち受けています。taad.yaml で専用ネットワークのアドレスを指定してください`,
-        { remedy: [RESTART] },
+        { remedy: RECONFIGURE },
       );
 });
 
+/** FTP, Telnet, the portmapper, rexec, rlogin, rsh, and Docker without TLS: no host of a TAA needs them. */
+const UNSAFE_PORTS = [21, 23, 111, 512, 513, 514, 2375];
+
 export const serviceConfined = byReport(({ host: { privileged, confined, otherPorts } }) => {
-  const remedy = ['cp deploy/taad.service /etc/systemd/system/ && systemctl enable --now taad'];
+  const remedy = [
+    'sudo cp /usr/lib/taad/deploy/taad.service /etc/systemd/system/',
+    'sudo systemctl daemon-reload',
+    RESTART,
+  ];
   const ports = otherPorts.join(', ');
   if (privileged) return red('it runs as root', 'root で動作しています', { remedy });
   if (!confined)
     return amber('it runs without the limits of its unit', 'systemd ユニットの制限なしで動作しています', {
       remedy,
     });
+  const unsafe = otherPorts.filter((port) => UNSAFE_PORTS.includes(port)).join(', ');
+  if (unsafe !== '')
+    return amber(
+      `the host offers unprotected services (TCP ports ${unsafe}); switch them off`,
+      `ホストが保護されていないサービスを公開しています（TCP ポート ${unsafe}）。停止してください`,
+      { remedy: ['sudo ss -ltnp', 'sudo systemctl disable --now SERVICE', REPORT_NOW] },
+    );
   return green(
     `it runs without privileges, its system calls filtered; other open TCP ports of the host: ${ports || 'none'}`,
     `特権なし、システムコール制限付きで動作しています。ホストで開いている他の TCP ポート：${ports || 'なし'}`,
@@ -163,22 +180,24 @@ export const filesAccountedFor = byReport(({ files: { count, changed } }, scene)
     );
   }
   const date = dateOf(changed.at);
-  const entry = entriesAt(scene, 'software-change', 'installed').find((one) => one.changed > changed.after);
+  // An older change does not explain this one, even if its entry was corrected or closed since.
+  const installedAt = (number: number): number =>
+    scene.histories.get(number)?.steps.find(({ stage }) => stage === 'installed')?.leaf ?? 0;
+  const entry = entriesAt(scene, 'software-change', 'installed').find(
+    ({ number }) => installedAt(number) > changed.after,
+  );
   return entry === undefined
     ? red(
         `its files changed by ${date}, and no change of software says why`,
         `${date} までにファイルが変わりましたが、変更の記録がありません`,
         {
-          remedy: opening({ kind: 'software-change', site: null, subscriber: null }, 'installed'),
+          remedy: [...opening({ kind: 'software-change' }), closing('NUMBER')],
         },
       )
     : green(
         `its files changed by ${date}, as the register says`,
         `${date} までのファイルの変更は台帳に記録されています`,
-        {
-          entries: [entry.number],
-          records: [{ leaf: entry.changed }],
-        },
+        evidenceOf(scene, entry),
       );
 });
 

@@ -4,6 +4,9 @@ import { amber, type Check } from '../finding.js';
 import * as clocks from './clocks.js';
 import * as controls from './controls.js';
 import * as hosts from './hosts.js';
+import { incidentChecks } from './incidents.js';
+import * as keys from './keys.js';
+import { subscribersTold } from './notices.js';
 import * as practice from './practice.js';
 import * as subscribers from './subscribers.js';
 
@@ -16,8 +19,11 @@ export const checks = {
   ...clocks,
   ...controls,
   ...hosts,
+  ...keys,
   ...practice,
   ...subscribers,
+  ...incidentChecks,
+  subscribersTold,
   jisUnshown: unshown(
     'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',
     'JIS X 5094 への箇条ごとの適合は主張しません。審査で判断されます',

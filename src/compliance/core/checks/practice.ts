@@ -1,12 +1,11 @@
 /** What the nodes say of the TAA policy (運用規程): each examines the registered version, and asks for its page. */
 
-import { readNodeReport, type ExaminedPractice } from '../../../authority/node-report.js';
+import type { ExaminedPractice } from '../../../authority/node-report.js';
+import { isPublic } from '../addresses.js';
 import {
   amber,
   green,
   red,
-  REPORT_LASTS,
-  REPORT_NOW,
   sinceVersion6,
   someOf,
   type Check,
@@ -14,14 +13,26 @@ import {
   type Scene,
 } from '../finding.js';
 import type { PastRecord } from '../past.js';
+import { EXPORT_POLICY, REPORT_NOW } from '../remedies.js';
+import { newestReports, REPORT_LASTS, withoutSafeguards } from './node-reports.js';
 import { entryFindings } from './register.js';
 
 interface Examination extends ExaminedPractice {
   readonly record: PastRecord;
+  /** Undefined before version 7 of the state machine. */
+  readonly url: string | undefined;
 }
 
+const republishing = (options = ''): readonly string[] => [
+  'taactl practice draft --published --out NEW_DIR',
+  `taactl practice publish NEW_DIR --summary TEXT${options}`,
+  EXPORT_POLICY,
+];
+
 /** Of the version that is registered now; the newest first. */
-const byExaminations = (check: (newest: Examination, all: readonly Examination[]) => Finding): Check =>
+const byExaminations = (
+  check: (newest: Examination, all: readonly Examination[], scene: Scene) => Finding,
+): Check =>
   sinceVersion6((scene) => {
     const standing = entryFindings(scene, 'taa-policy');
     const entry = scene.facts.entries.find(({ number }) => standing[0]?.entries.includes(number));
@@ -35,22 +46,22 @@ const byExaminations = (check: (newest: Examination, all: readonly Examination[]
         remedy: [REPORT_NOW],
       },
     );
-    return [...standing, newest === undefined ? unexamined : check(newest, all)];
+    return [...standing, newest === undefined ? unexamined : check(newest, all, scene)];
   });
 
-const examinationsOf = ({ facts, past, now }: Scene, step: number): readonly Examination[] =>
-  facts.members
-    .flatMap(({ id }) => past.records({ type: 'nodeReport', node: id }, 1))
-    .flatMap((record) => {
-      const { practice } = readNodeReport(record.fields);
-      return practice?.step === step && now - record.time <= REPORT_LASTS ? [{ ...practice, record }] : [];
-    })
+const examinationsOf = (scene: Scene, step: number): readonly Examination[] =>
+  newestReports(scene)
+    .flatMap(({ record, report: { practice, safeguards } }) =>
+      practice?.step === step && scene.now - record.time <= REPORT_LASTS
+        ? [{ ...practice, record, url: safeguards?.policyUrl }]
+        : [],
+    )
     .sort((a, b) => b.record.leaf - a.record.leaf);
 
 export const policyWhole = byExaminations(({ version, outdated, record }) => {
   const more = {
     records: [record],
-    remedy: ['taactl practice draft --published --out DIR', 'taactl practice publish DIR --summary TEXT'],
+    remedy: republishing(),
   };
   if (version === 0)
     return red(
@@ -72,16 +83,18 @@ export const policyWhole = byExaminations(({ version, outdated, record }) => {
 });
 
 /** Not every node may reach the web; but one that saw another page has seen it. */
-export const policyOnPage = byExaminations((newest, all) => {
-  const { page, record } = all.find((one) => one.page !== 'unreachable') ?? newest;
-  const more = { records: [record], remedy: ['taactl practice export --out DIR'] };
+export const policyOnPage = byExaminations((newest, all, scene) => {
+  const { page, record, url } = all.find((one) => one.page !== 'unreachable') ?? newest;
+  const more = { records: [record], remedy: [EXPORT_POLICY] };
   switch (page) {
     case 'registered':
-      return green(
-        'its address serves the registered page',
-        '公開アドレスのページは登録された版と一致します',
-        more,
-      );
+      return url === undefined
+        ? withoutSafeguards(
+            scene,
+            'a node found the registered page; its address',
+            'ノードは登録されたページを取得できました。そのアドレス',
+          )
+        : servedAt(url, record);
     case 'other':
       return red(
         'its address serves another page; put the export there',
@@ -96,3 +109,21 @@ export const policyOnPage = byExaminations((newest, all) => {
       );
   }
 });
+
+function servedAt(url: string, record: PastRecord): Finding {
+  const more = { records: [record], remedy: republishing(' --url URL') };
+  const { hostname = '', protocol = '' } = URL.parse(url) ?? {};
+  if (!isPublic(hostname))
+    return amber(
+      `its page is at ${url}, which the public cannot reach`,
+      `公開ページ ${url} には外部からアクセスできません`,
+      more,
+    );
+  return protocol === 'https:'
+    ? green(`${url} serves the registered page`, `${url} のページは登録された版と一致します`, more)
+    : amber(
+        `its page is at ${url}, without TLS, so it can be altered on its way`,
+        `公開ページ ${url} は TLS を使わず、途中で改ざんされるおそれがあります`,
+        more,
+      );
+}

@@ -1,38 +1,16 @@
-/** What the register shows: papers that are in force, drills and audits that were held, and cases that nobody has left lying. */
+/** What the register shows: papers that are in force, work that was done, and cases that nobody has left lying. */
 
-import { drillDaysOf } from '../../../register/drills.js';
-import { ELSEWHERE, EVERYBODY, readers } from '../../../register/entry.js';
+import { ELSEWHERE, EVERYBODY, readers, type Day } from '../../../register/entry.js';
+import { isDrill } from '../../../register/drills.js';
 import { entryKinds, firstStage, stagesOf, type EntryKind } from '../../../register/kinds.js';
-import { lacksOf, lastDay, SOON } from '../../../register/standing.js';
+import { lastDay, SOON } from '../../../register/standing.js';
 import { sitesOf, subscribersOf, type EntryFacts } from '../cluster-facts.js';
-import {
-  amber,
-  colours,
-  dateOf,
-  DAY,
-  green,
-  red,
-  word,
-  type Finding,
-  type Scene,
-  type Wanted,
-} from '../finding.js';
-
-/** It has no steps: it is there, or not. */
-const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
-
-/** What is not entered by hand: these commands do the thing, and leave its entry. */
-const commands: Readonly<Partial<Record<EntryKind, readonly string[]>>> = {
-  'taa-policy': [
-    'taactl practice draft --out DIR',
-    'taactl practice publish DIR --url URL --responsible NAME',
-    'taactl practice export --out DIR',
-  ],
-  'drill-restore': ['taactl drill restore --from DIR'],
-  'drill-stop': ['taactl drill stop DEVICE'],
-  'drill-site-loss': ['taactl drill site-loss SITE'],
-  'drill-leap-second': ['taactl drill leap-second'],
-};
+import { dayOf } from '../entry-history.js';
+import { amber, colours, dayText, green, red, type Finding, type Scene, type Wanted } from '../finding.js';
+import { closing, completing, isPaper, needsSeveral, opening } from '../remedies.js';
+import { documentFault } from './documents.js';
+import { drillFinding } from './drills.js';
+import { evidenceOf, mending, signersOf } from './entry-evidence.js';
 
 function wantedOf({ facts }: Scene, kind: EntryKind): readonly Wanted[] {
   const one = { kind, site: null, subscriber: null };
@@ -67,19 +45,30 @@ function byWanted(
 
 /** @param stage that it must have reached; by default `held`, or the only one of a paper */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
-  const entries = scene.facts.entries.filter((entry) => entry.kind === kind).filter(counts);
-  const isNeeded = entryKinds[kind].needed || drillDaysOf(kind, scene.facts.policy.drillDays) !== undefined;
-  if (!isNeeded) return openCases(scene, entries).map((found) => named(kind, null, found));
+  if (isDrill(kind)) return [named(kind, null, drillFinding(scene, kind))];
+  const entries = entriesAt(scene, kind, firstStage(kind));
+  if (!entryKinds[kind].needed)
+    return openCases(scene, kind, entries).map((found) => named(kind, null, found));
   const reached = stage ?? (isPaper(kind) ? firstStage(kind) : 'held');
-  const rank = ({ colour }: Finding): number => colours.indexOf(colour);
   const entriesFor = byWanted(entries, kind);
   return wantedOf(scene, kind).map((wanted) => {
-    // Of equally good ones the newest.
-    const judged = entriesFor(wanted).map((entry) => judge(scene, entry, reached));
-    const [best = missing(wanted, reached)] = judged.reverse().sort((a, b) => rank(a) - rank(b));
+    const best = bestOf(entriesFor(wanted).map((entry) => judge(scene, entry, reached))) ?? missing(wanted);
     return { ...named(kind, wanted.site ?? wanted.subscriber, best), site: wanted.site };
   });
 }
+
+/** The best entry of work that was signed off after a record and not held before a day; undefined if there is none. */
+export function workSince(scene: Scene, kind: EntryKind, leaf: number, day: Day): Finding | undefined {
+  const later = entriesAt(scene, kind, firstStage(kind)).filter(
+    ({ changed, from }) => changed > leaf && (from ?? day) >= day,
+  );
+  const best = bestOf(later.map((entry) => judge(scene, entry, 'held')));
+  return best && named(kind, null, best);
+}
+
+/** Of equally good ones the newest. @param findings oldest first */
+const bestOf = (findings: readonly Finding[]): Finding | undefined =>
+  findings.toReversed().sort((a, b) => colours.indexOf(a.colour) - colours.indexOf(b.colour))[0];
 
 /** Those of a kind that have come so far, and were not taken back. */
 export const entriesAt = (scene: Scene, kind: EntryKind, stage: string): readonly EntryFacts[] =>
@@ -98,95 +87,102 @@ function named(kind: EntryKind, of: string | null, found: Finding): Finding {
   return { ...found, says: { en: `${en}${whose}: ${found.says.en}`, ja: `${ja}${whose}：${found.says.ja}` } };
 }
 
-/** The commands that open such an entry, and take it to its stage. */
-export function opening({ kind, site, subscriber }: Wanted, stage: string): readonly string[] {
-  const own = commands[kind];
-  if (own !== undefined) return own;
-  const { demands } = entryKinds[kind];
-  const open = [
-    `taactl register open ${kind} --title TITLE`,
-    ...(site === null ? [] : [`--site ${word(site)}`]),
-    ...(subscriber === null ? [] : [`--subscriber ${word(subscriber)}`]),
-    '--responsible NAME',
-    ...(demands.includes('due') ? ['--due DAY'] : []),
-    ...(isPaper(kind) ? ['--from DAY --file FILE'] : []),
-  ].join(' ');
-  return isPaper(kind) ? [open] : [open, stepTo('NUMBER', stage)];
-}
-
-const stepTo = (number: string | number, stage: string): string =>
-  `taactl register change ${number} --stage ${stage} --from DAY --file FILE`;
-
-const missing = (wanted: Wanted, stage: string): Finding => ({
-  ...red('not in the register', '台帳にありません', { remedy: opening(wanted, stage) }),
+const missing = (wanted: Wanted): Finding => ({
+  ...red('not in the register', '台帳にありません', { remedy: opening(wanted) }),
   ...(isPaper(wanted.kind) && wanted.kind !== 'taa-policy' ? { paper: wanted } : {}),
 });
 
-const evidenceOf = (entry: EntryFacts) => ({ entries: [entry.number], records: [{ leaf: entry.changed }] });
-
-/** What is closed cannot be changed: another entry takes its place. */
-const mending = (entry: EntryFacts, options: string) => ({
-  ...evidenceOf(entry),
-  remedy:
-    entry.closed === null
-      ? [`taactl register change ${entry.number} ${options}`]
-      : opening({ kind: entry.kind, site: null, subscriber: null }, entry.stage),
-});
-
 function judge(scene: Scene, entry: EntryFacts, stage: string): Finding {
-  const today = Math.floor(scene.now / DAY);
-  if (!hasReached(entry, stage)) return notYet(entry, stage, today);
-  const last = lastDay(entry, scene.facts.policy.drillDays);
-  const date = dateOf((last ?? 0) * DAY);
-  const renewal = isPaper(entry.kind)
-    ? mending(entry, entry.kind === 'taa-policy' ? '--from DAY' : '--until DAY --file FILE')
-    : { ...evidenceOf(entry), remedy: opening({ kind: entry.kind, site: null, subscriber: null }, stage) };
-  if (last !== null && last < today) return red(`expired on ${date}`, `${date} に期限が切れました`, renewal);
-  const lack = lackOf(scene, entry, today);
-  if (lack !== null) return lack;
+  const today = dayOf(scene.now);
+  const { kind, from } = entry;
+  if (!hasReached(entry, stage)) return notYet(scene, entry, stage);
+  const last = lastDay(entry);
+  const date = dayText(last ?? 0);
+  const renewal = isPaper(kind)
+    ? mending(scene, entry, renewalOptions(entry))
+    : { ...evidenceOf(scene, entry), remedy: opening({ kind }) };
+  const [en, ja] = datedBy(entry);
+  if (last !== null && last < today)
+    return red(`${en}expired on ${date}`, `${ja}${date} に期限が切れました`, renewal);
+  const fault =
+    documentFault(scene, entry) ??
+    dateFault(scene, entry) ??
+    auditorFault(scene, entry) ??
+    careFault(scene, entry) ??
+    signatureFault(scene, entry);
+  if (fault !== null) return fault;
   // When it was due says nothing of work that has been done.
-  if (isPaper(entry.kind) && entry.due !== null && entry.due <= today + SOON)
-    return due(entry, today, mending(entry, '--due DAY'));
+  if (isPaper(kind) && entry.due !== null && entry.due <= today + SOON)
+    return due(entry, today, mending(scene, entry, '--due NEXT_DAY'));
   if (last !== null && last <= today + SOON)
-    return amber(`expires on ${date}`, `${date} に期限が切れます`, renewal);
-  return last === null
-    ? green('in force', '有効です', evidenceOf(entry))
-    : green(`valid until ${date}`, `${date} まで有効です`, evidenceOf(entry));
+    return amber(`${en}expires on ${date}`, `${ja}${date} に期限が切れます`, renewal);
+  if (last !== null)
+    return green(`${en}valid until ${date}`, `${ja}${date} まで有効です`, evidenceOf(scene, entry));
+  return isPaper(kind) || from === null
+    ? green('in force', '有効です', evidenceOf(scene, entry))
+    : green(`held on ${dayText(from)}`, `${dayText(from)} に実施しました`, evidenceOf(scene, entry));
 }
 
-function lackOf({ facts }: Scene, entry: EntryFacts, today: number): Finding | null {
-  const { days } = entryKinds[entry.kind];
-  const { from, responsible } = entry;
-  if (lacksOf(entry).includes('documents'))
-    return red('it has no document', '文書がありません', mending(entry, '--file FILE'));
-  // East of Greenwich, today is tomorrow for some hours. A new version of the TAA policy is announced while the last one holds.
-  if (from !== null && from > today + 1 && entry.kind !== 'taa-policy') {
-    const date = dateOf(from * DAY);
-    return red(`valid only from ${date}`, `${date} まで効力がありません`, mending(entry, '--from DAY'));
-  }
-  if (days !== null && lastDay(entry) === null)
-    return amber(
-      'it has no date, so its age is not known',
-      '日付がなく、有効期間が分かりません',
-      mending(entry, '--from DAY'),
-    );
+/** A last day that was named would end the renewed paper as it ended the old one. */
+const renewalOptions = ({ kind, until }: EntryFacts): string =>
+  [
+    '--from DAY',
+    ...(until === null ? [] : ['--until none']),
+    ...(kind === 'taa-policy' ? [] : ['--file NEW_FILE']),
+  ].join(' ');
+
+/** The beginning of a sentence about its validity: the day from which the period of its kind runs. */
+function datedBy({ kind, from, filed = null }: EntryFacts): readonly [en: string, ja: string] {
+  if (filed !== null && entryKinds[kind].days !== null && (from === null || from > filed + 1))
+    return [`filed on ${dayText(filed)}, `, `${dayText(filed)} 登録、`];
+  if (from === null) return ['', ''];
+  const date = dayText(from);
+  return isPaper(kind) ? [`dated ${date}, `, `${date} 付、`] : [`held on ${date}, `, `${date} 実施、`];
+}
+
+function dateFault(scene: Scene, entry: EntryFacts): Finding | null {
+  const { kind, from, documents } = entry;
+  const dating = mending(scene, entry, '--from DAY');
+  if (from === null)
+    return !isPaper(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
+      ? amber('it has no date, so its age is not known', '日付がなく、いつのものか分かりません', dating)
+      : null;
+  // East of Greenwich, today is tomorrow for some hours.
+  if (from <= dayOf(scene.now) + 1) return null;
+  const says = [`valid only from ${dayText(from)}`, `${dayText(from)} まで効力がありません`] as const;
+  if (kind !== 'taa-policy') return red(...says, dating);
+  // Each version is two documents. A new one is announced while the last one holds.
+  return documents.length > 2 ? null : amber(...says, evidenceOf(scene, entry));
+}
+
+/** Whoever can give orders belongs to the department that is audited. */
+function auditorFault(scene: Scene, entry: EntryFacts): Finding | null {
+  const person = scene.facts.people.find(({ name }) => name === entry.responsible);
+  if (entry.kind !== 'business-audit' || person === undefined || person.role === 'auditor') return null;
+  return amber(
+    `${person.name} is responsible for it, and runs the service (role ${person.role}); the audit must come from outside the department`,
+    `責任者 ${person.name} は運用担当者（役割 ${person.role}）です。監査は部署外の人が行う必要があります`,
+    mending(scene, entry, '--responsible AUDITOR'),
+  );
+}
+
+/** Whether somebody looks after it, and those whom it is for can read it. */
+function careFault(scene: Scene, entry: EntryFacts): Finding | null {
+  const { kind, responsible } = entry;
+  const { readers: meant, demands } = entryKinds[kind];
+  const somebody = mending(scene, entry, `--responsible ${kind === 'business-audit' ? 'AUDITOR' : 'NAME'}`);
+  if (responsible === null && demands.includes('responsible'))
+    return amber('nobody is responsible', '責任者がいません', somebody);
   if (entry.closed !== null) return null;
-  const { readers: meant } = entryKinds[entry.kind];
-  if (
-    readers.indexOf(meant) > readers.indexOf('auditors') &&
-    readers.indexOf(entry.readers) < readers.indexOf(meant)
-  )
+  if (readers.indexOf(entry.readers) < readers.indexOf(meant))
     return amber(
       'those whom it is for may not read it',
       '開示先が閲覧できない設定です',
-      mending(entry, `--readers ${meant}`),
+      mending(scene, entry, `--readers ${meant}`),
     );
-  const somebody = mending(entry, '--responsible NAME');
-  if (lacksOf(entry).includes('responsible'))
-    return amber('nobody is responsible', '責任者がいません', somebody);
   const hasLeft =
     responsible !== ELSEWHERE &&
-    facts.people.some(({ name, suspended }) => suspended && name === responsible);
+    scene.facts.people.some(({ name, suspended }) => suspended && name === responsible);
   return hasLeft
     ? amber(
         `${responsible} is responsible, and suspended`,
@@ -196,40 +192,64 @@ function lackOf({ facts }: Scene, entry: EntryFacts, today: number): Finding | n
     : null;
 }
 
-function due({ due: day }: EntryFacts, today: number, more: ReturnType<typeof mending>): Finding {
-  const date = dateOf((day ?? 0) * DAY);
+function signatureFault(scene: Scene, entry: EntryFacts): Finding | null {
+  const { kind, number, stage, closed } = entry;
+  if (!needsSeveral(kind) || signersOf(scene, entry).length > 1) return null;
+  return amber(
+    'declared by one person; it counts once a second person has approved the closing of its entry',
+    '1 人の申告のみです。項目の完了を 2 人目が承認すると有効になります',
+    {
+      ...evidenceOf(scene, entry),
+      remedy: closed === null ? completing(kind, number, stage) : opening({ kind }),
+    },
+  );
+}
+
+function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof mending>): Finding {
+  const date = dayText(day ?? 0);
   return (day ?? today) < today
     ? red(`its next step was due on ${date}`, `期日 ${date} を過ぎています`, more)
     : amber(`its next step is due on ${date}`, `期日は ${date} です`, more);
 }
 
 /** A plan with a day ahead is amber: an applicant has no results yet. */
-function notYet(entry: EntryFacts, stage: string, today: number): Finding {
-  if (entry.closed !== null) return missing({ kind: entry.kind, site: null, subscriber: null }, stage);
-  const more = { ...evidenceOf(entry), remedy: [stepTo(entry.number, stage)] };
-  if (entry.due !== null) return due(entry, today, more);
+function notYet(scene: Scene, entry: EntryFacts, stage: string): Finding {
+  const { kind, number } = entry;
+  if (entry.closed !== null) return missing({ kind, site: null, subscriber: null });
+  const more = { ...evidenceOf(scene, entry), remedy: completing(kind, number, entry.stage) };
+  if (entry.due !== null) return due(entry, dayOf(scene.now), more);
   return red(`${entry.stage}, not ${stage} yet`, `段階は ${entry.stage} で、${stage} に達していません`, more);
 }
 
 /** There need not be any; each that is open is waited for. */
-function openCases({ now }: Scene, entries: readonly EntryFacts[]): readonly Finding[] {
-  const today = Math.floor(now / DAY);
+function openCases(scene: Scene, kind: EntryKind, entries: readonly EntryFacts[]): readonly Finding[] {
   const open = entries.filter(({ closed }) => closed === null);
   if (open.length === 0) {
-    const { length } = entries;
-    const newest = entries.at(-1);
+    const all = scene.facts.entries.filter((entry) => entry.kind === kind);
+    const [newest, dismissed] = [all.at(-1), all.length - entries.length];
+    const [en, ja] =
+      dismissed === 0
+        ? ['', '']
+        : [`, ${dismissed} of them as mistaken or replaced`, `（うち誤登録・差し替え ${dismissed} 件）`];
     return [
       green(
-        `none is open, ${length} closed`,
-        `未了なし、完了 ${length} 件`,
-        newest === undefined ? {} : evidenceOf(newest),
+        `none is open, ${all.length} closed${en}`,
+        `未了なし、完了 ${all.length} 件${ja}`,
+        newest === undefined ? {} : evidenceOf(scene, newest),
       ),
     ];
   }
   return open.map((entry) => {
-    const more = { ...evidenceOf(entry), remedy: [`taactl register close ${entry.number} --reason TEXT`] };
+    const { number, stage } = entry;
+    // An incident may be closed at any stage. The others are closed when their work is done.
+    const steps = kind === 'incident' ? [] : completing(kind, number, stage);
+    const more = { ...evidenceOf(scene, entry), remedy: [...new Set([...steps, closing(number)])] };
     return entry.due === null
-      ? amber(`open, at the stage ${entry.stage}`, `未了です（段階 ${entry.stage}）`, more)
-      : due(entry, today, more);
+      ? amber(
+          `entry ${number} is open, at the stage ${stage}`,
+          `項目 ${number} が未了です（段階 ${stage}）`,
+          more,
+        )
+      : due(entry, dayOf(scene.now), more);
   });
 }

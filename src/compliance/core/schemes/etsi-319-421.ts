@@ -35,6 +35,7 @@ export const etsi319421: Scheme = {
           'Traceable to a UTC(k) laboratory',
           'UTC(k) へのトレーサビリティ',
           'sourceNamed',
+          'referenceIsNict',
           'clocksTraceable',
           'devicesWithinLimit',
         ),

@@ -29,7 +29,7 @@ export interface Seen {
 }
 
 /** From the most urgent. */
-export const standings = ['expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
+export const standings = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
 
 export interface Entry {
   readonly number: number;
@@ -49,7 +49,11 @@ export interface Entry {
 
 export type Colour = 'green' | 'amber' | 'red';
 
+export type Basis = 'observed' | 'signed' | 'declared';
+
 export interface Finding {
+  readonly basis: Basis | null;
+  readonly signers: readonly string[];
   readonly colour: Colour;
   readonly says: InBoth<string>;
   readonly remedy: readonly string[];
@@ -61,6 +65,8 @@ export interface Criterion {
   readonly id: string;
   readonly title: InBoth<string>;
   readonly colour: Colour;
+  /** The weakest kind of its evidence. */
+  readonly basis: Basis | null;
   readonly findings: readonly Finding[];
 }
 
@@ -69,7 +75,7 @@ export interface Criteria {
   /** Of the last record; null while the cluster has never known the time. */
   readonly time: string | null;
   readonly sections: readonly { readonly title: InBoth<string>; readonly rows: readonly Criterion[] }[];
-  /** Each thing that is not green once, red first. */
+  /** Each thing that is not green once, in the order in which it has to be done. */
   readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];
 }
 

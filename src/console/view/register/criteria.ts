@@ -3,13 +3,31 @@
 import { h, theirs, type Child } from '../html.js';
 import type { Language } from '../language.js';
 import { badge, card, empty, link, type Tone } from '../parts.js';
-import type { Colour, Criteria, Finding } from './api.js';
+import type { Basis, Colour, Criteria, Finding } from './api.js';
 import { words } from './words.js';
 
 const tones = { green: 'good', amber: 'warn', red: 'bad' } as const satisfies Record<Colour, Tone>;
 
 const mark = (colour: Colour, language: Language): Child =>
   badge(tones[colour], words[language].colours[colour]);
+
+const bases = {
+  en: {
+    observed: ['observed', 'observed by the software'],
+    signed: ['signed', 'signed by several people'],
+    declared: ['declared', 'declared by one person'],
+    title: 'Green criteria, by their weakest evidence',
+  },
+  ja: {
+    observed: ['観測', 'ソフトウェアが観測'],
+    signed: ['複数署名', '複数人が署名'],
+    declared: ['申告', '1 人が申告'],
+    title: '緑の基準の内訳（最も弱い証跡の種類別）',
+  },
+} as const;
+
+const basisMark = (basis: Basis | null, language: Language): Child =>
+  basis !== null && badge('quiet', bases[language][basis][0]);
 
 const commands = (lines: readonly string[]): Child =>
   lines.length > 0 &&
@@ -21,13 +39,16 @@ const commands = (lines: readonly string[]): Child =>
 
 /** @param rows the criteria that it bears on */
 function findingItem(
-  { colour, says, remedy, records, entries }: Finding,
+  { colour, says, remedy, records, entries, basis, signers }: Finding,
   language: Language,
   rows: readonly string[] = [],
 ): Child {
   const say = words[language];
   const beside = [
     ...rows,
+    ...(basis === null
+      ? []
+      : [[bases[language][basis][1], signers.length > 0 && theirs(` (${signers.join(', ')})`)]]),
     ...entries.map(say.entry),
     ...records.map((leaf) => link(say.record(leaf), 'log', { leaf })),
   ];
@@ -90,18 +111,47 @@ export function tasksCard({ tasks }: Criteria, language: Language): Child {
   );
 }
 
-export const criteriaCards = ({ sections }: Criteria, language: Language): Child =>
+function basesCard({ sections }: Criteria, language: Language): Child {
+  const green = sections.flatMap(({ rows }) => rows).filter(({ colour }) => colour === 'green');
+  const counts = (['observed', 'signed', 'declared'] as const).map((basis) =>
+    h(
+      'li',
+      {},
+      basisMark(basis, language),
+      ` ${bases[language][basis][1]}: `,
+      h('b', {}, green.filter((row) => row.basis === basis).length),
+    ),
+  );
+  return card(bases[language].title, h('ul', { class: 'items' }, counts));
+}
+
+export const criteriaCards = (criteria: Criteria, language: Language): Child => [
+  basesCard(criteria, language),
+  sectionCards(criteria, language),
+];
+
+const sectionCards = ({ sections }: Criteria, language: Language): Child =>
   sections.map(({ title, rows }) =>
     card(
       title[language],
       h(
         'div',
         {},
-        rows.map(({ id, title: name, colour, findings }) =>
+        rows.map(({ id, title: name, colour, basis, findings }) =>
           h(
             'details',
             { key: id, class: 'row' },
-            h('summary', {}, mark(colour, language), ' ', h('b', {}, id), ' ', name[language]),
+            h(
+              'summary',
+              {},
+              mark(colour, language),
+              ' ',
+              h('b', {}, id),
+              ' ',
+              name[language],
+              ' ',
+              basisMark(basis, language),
+            ),
             h(
               'ul',
               { class: 'items' },

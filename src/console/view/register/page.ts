@@ -42,6 +42,7 @@ const EVERY_MS = 5_000;
 const JUDGE_EVERY_MS = 60_000;
 
 const tones = {
+  failed: 'bad',
   expired: 'bad',
   overdue: 'bad',
   incomplete: 'warn',

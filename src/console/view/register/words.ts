@@ -54,6 +54,7 @@ export const words = inBoth({
       documents: 'Documents',
     },
     standings: {
+      failed: 'failed',
       expired: 'expired',
       overdue: 'overdue',
       incomplete: 'incomplete',
@@ -130,6 +131,7 @@ export const words = inBoth({
       documents: '文書',
     },
     standings: {
+      failed: '不合格',
       expired: '失効',
       overdue: '期限超過',
       incomplete: '不備あり',

@@ -1,0 +1,36 @@
+/** Whether an entry has a file that could be its document. */
+
+import { hexOf } from '../../../base/bytes.js';
+import { LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../../register/doubtful-files.js';
+import type { EntryFacts } from '../cluster-facts.js';
+import { amber, red, type Finding, type Scene } from '../finding.js';
+import { mending } from './entry-evidence.js';
+
+/** Null if one of its files is large enough, and stands for few kinds. A size of 0 means that the node which was asked did not say. */
+export function documentFault(scene: Scene, entry: EntryFacts): Finding | null {
+  const more = mending(scene, entry, '--file FILE');
+  const files = entry.documents
+    .map((hash, n) => ({
+      size: entry.sizes[n] ?? 0,
+      kinds: scene.kindsByDocument.get(hexOf(hash))?.size ?? 1,
+    }))
+    .filter((_, n) => entry.erased[n] !== true);
+  if (files.length === 0) return red('it has no document', '文書がありません', more);
+  const substantial = files.filter(({ size }) => size === 0 || size >= LEAST_DOCUMENT);
+  if (substantial.length === 0) {
+    const size = Math.max(...files.map((file) => file.size));
+    return amber(
+      `its file has only ${size} ${size === 1 ? 'byte' : 'bytes'}, too little for a document`,
+      `ファイルが ${size} バイトしかなく、文書とは認められません`,
+      more,
+    );
+  }
+  const kinds = Math.min(...substantial.map((file) => file.kinds));
+  return kinds <= MOST_KINDS_A_FILE
+    ? null
+    : amber(
+        `its file stands for ${kinds} kinds of documents; add the part that concerns this one`,
+        `同じファイルが ${kinds} 種類の文書に使われています。この項目に該当する部分を追加してください`,
+        more,
+      );
+}

@@ -1,0 +1,121 @@
+/** Drills. Only one that `taactl drill` ran counts, and the newest outcome decides, whatever became of its entry afterwards. */
+
+import { hexOf } from '../../../base/bytes.js';
+import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '../../../register/drills.js';
+import { entryKinds } from '../../../register/kinds.js';
+import { SOON } from '../../../register/standing.js';
+import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
+import { amber, dateOf, dayText, green, red, type Finding, type Scene } from '../finding.js';
+import { evidenceOf } from './entry-evidence.js';
+
+const commands: Readonly<Record<DrillKind, string>> = {
+  'drill-restore': 'taactl drill restore --from BACKUP_DIR',
+  'drill-stop': 'taactl drill stop DEVICE',
+  'drill-site-loss': 'taactl drill site-loss SITE',
+  'drill-leap-second': 'taactl drill leap-second',
+};
+
+/** With a single device there is no choice, and the finding about that device prints the same command. */
+const drillCommand = ({ facts }: Scene, kind: DrillKind): string =>
+  commands[kind].replace('DEVICE', (facts.devices.length === 1 && facts.devices[0]?.id) || 'DEVICE');
+
+interface Attempt {
+  readonly entry: number;
+  readonly step: Step;
+  /** `begun`: the command is still running, or was killed. */
+  readonly outcome: 'begun' | 'failed' | 'passed';
+}
+
+/**
+ * `taactl drill` sets `since` in each step that it takes, which no other command does for a drill. Its earlier releases set none; they
+ * opened an entry without a list of documents, and closed it with a fixed reason.
+ */
+export function attemptsIn(history: EntryHistory): readonly Attempt[] {
+  const { number: entry, steps } = history;
+  const wasOpenedByDrill = steps[0].fields.documents === undefined;
+  const wasClosedByDrill = lastStepOf(history).closing?.reason === PASSED;
+  const seen = new Set<string>();
+  return steps.flatMap((step, place): readonly Attempt[] => {
+    const before = seen.size;
+    for (const hash of step.fields.documents ?? []) seen.add(hexOf(hash));
+    const isMarked = step.fields.since != null;
+    if (place === 0 || seen.size === before) return isMarked ? [{ entry, step, outcome: 'begun' }] : [];
+    if (step.stage === 'held')
+      return isMarked || wasClosedByDrill ? [{ entry, step, outcome: 'passed' }] : [];
+    return isMarked || wasOpenedByDrill ? [{ entry, step, outcome: 'failed' }] : [];
+  });
+}
+
+/** Oldest first. A pass that people have taken back is left out; a failure stays. */
+const attemptsOf = ({ histories }: Scene, kind: DrillKind): readonly Attempt[] =>
+  [...histories.values()]
+    .filter((history) => history.kind === kind)
+    .flatMap((history) => {
+      const isWithdrawn = (lastStepOf(history).closing?.outcome ?? 'done') !== 'done';
+      return attemptsIn(history).filter(({ outcome }) => outcome !== 'passed' || !isWithdrawn);
+    })
+    .sort((a, b) => a.step.leaf - b.step.leaf);
+
+export function drillFinding(scene: Scene, kind: DrillKind): Finding {
+  const attempts = attemptsOf(scene, kind);
+  const ended = attempts.findLast(({ outcome }) => outcome !== 'begun');
+  const newest = ended?.outcome === 'failed' ? ended : attempts.at(-1);
+  if (newest === undefined) return neverRun(scene, kind);
+  const { entry, step, outcome } = newest;
+  const date = dateOf(step.time);
+  const isOpen = scene.facts.entries.some(
+    (one) => one.number === entry && one.closed === null && one.stage === 'planned',
+  );
+  const again = `${drillCommand(scene, kind)}${isOpen ? ` --entry ${entry}` : ''}`;
+  const more = { entries: [entry], records: [step], remedy: [again] };
+  if (outcome === 'failed') return red(`failed on ${date}`, `${date} の訓練は不合格でした`, more);
+  if (outcome === 'begun')
+    return amber(
+      `begun on ${date}, and without an outcome`,
+      `${date} に開始した訓練の結果がありません`,
+      more,
+    );
+  const today = dayOf(scene.now);
+  const last = dayOf(step.time) + (drillDaysOf(kind, scene.facts.policy.drillDays) ?? DRILL_DAYS.most);
+  const failures = attempts.filter(
+    (one) => one.outcome === 'failed' && dayOf(one.step.time) + DRILL_DAYS.most >= today,
+  ).length;
+  const [en, ja] =
+    failures === 0
+      ? [`passed on ${date}`, `${date} に合格`]
+      : [
+          `passed on ${date} (failures within a year: ${failures})`,
+          `${date} に合格（1 年以内の不合格 ${failures} 回）`,
+        ];
+  const end = dayText(last);
+  if (!isNeeded(scene, kind)) return green(en, ja, more);
+  if (last < today) return red(`${en}, expired on ${end}`, `${ja}、${end} に期限が切れました`, more);
+  return last <= today + SOON
+    ? amber(`${en}, expires on ${end}`, `${ja}、${end} に期限が切れます`, more)
+    : green(`${en}, valid until ${end}`, `${ja}、${end} まで有効です`, more);
+}
+
+const isNeeded = ({ facts }: Scene, kind: DrillKind): boolean =>
+  entryKinds[kind].needed || drillDaysOf(kind, facts.policy.drillDays) !== undefined;
+
+function neverRun(scene: Scene, kind: DrillKind): Finding {
+  const command = drillCommand(scene, kind);
+  const entries = scene.facts.entries.filter(
+    (entry) => entry.kind === kind && (entry.outcome ?? 'done') === 'done',
+  );
+  const declared = entries.findLast(({ stage }) => stage === 'held');
+  if (declared !== undefined)
+    return amber('declared, not run', '申告のみで、実行されていません', {
+      ...evidenceOf(scene, declared),
+      remedy: [command],
+    });
+  const planned = entries.findLast(({ closed }) => closed === null);
+  if (planned === undefined)
+    return isNeeded(scene, kind)
+      ? red('not in the register', '台帳にありません', { remedy: [command] })
+      : green('the policy asks for none', 'ポリシーはこの訓練を求めていません', {});
+  const more = { ...evidenceOf(scene, planned), remedy: [`${command} --entry ${planned.number}`] };
+  return planned.due !== null && planned.due >= dayOf(scene.now)
+    ? amber(`planned for ${dayText(planned.due)}`, `${dayText(planned.due)} に実施予定です`, more)
+    : red('planned, not run', '計画のみで、実行されていません', more);
+}

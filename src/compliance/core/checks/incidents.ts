@@ -1,0 +1,201 @@
+/** Whether what went wrong was followed up: each event by an incident of its own, which people have closed. */
+
+import { DOUBTS_VERSION } from '../../../verify/doubts/causes.js';
+import { EVERYBODY } from '../../../register/entry.js';
+import { fieldsOf, lastStepOf, type EntryHistory } from '../entry-history.js';
+import {
+  amber,
+  dateOf,
+  green,
+  red,
+  sinceVersion6,
+  someOf,
+  YEAR,
+  type Check,
+  type Finding,
+  type Scene,
+} from '../finding.js';
+import type { PastRecord } from '../past.js';
+import { closing } from '../remedies.js';
+import { evidenceOf } from './entry-evidence.js';
+
+/** Of each type of event. */
+const EVENTS = 256;
+
+const incidentsOf = ({ histories }: Scene): readonly EntryHistory[] =>
+  [...histories.values()].filter(({ kind }) => kind === 'incident');
+
+const isOpen = (incident: EntryHistory): boolean => lastStepOf(incident).closing === undefined;
+
+const incidentEvidence = (scene: Scene, incident: EntryHistory) =>
+  evidenceOf(scene, { number: incident.number, changed: lastStepOf(incident).leaf });
+
+/** Incidents that people opened after a record, and did not take back. One that began by itself is about something else. */
+export const reportedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
+  incidentsOf(scene).filter(
+    (incident) =>
+      incident.cause === undefined &&
+      incident.steps[0].leaf > leaf &&
+      (lastStepOf(incident).closing?.outcome ?? 'done') === 'done',
+  );
+
+/** As `reportedAfter`, if they were closed with a document. */
+export const explainedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
+  reportedAfter(scene, leaf).filter(
+    (incident) => !isOpen(incident) && (fieldsOf(incident).documents ?? []).length > 0,
+  );
+
+/** @param options further ones of `register open` */
+export const explaining = (options = ''): readonly string[] => [
+  `taactl register open incident --title TITLE${options} --responsible NAME --file FILE`,
+  closing('NUMBER'),
+];
+
+const causedBy = (scene: Scene, { leaf }: PastRecord): EntryHistory | undefined =>
+  incidentsOf(scene).find(({ cause }) => cause?.leaf === leaf);
+
+const compromisesHandled = sinceVersion6((scene) => {
+  const reported = scene.past.records({ type: 'keyCompromised' }, EVENTS);
+  const findings = reported.flatMap((record): readonly Finding[] => {
+    const date = dateOf(record.time);
+    // With a full register, none began by itself.
+    const incident = causedBy(scene, record) ?? explainedAfter(scene, record.leaf)[0];
+    const more =
+      incident === undefined
+        ? { records: [], remedy: explaining() }
+        : { ...incidentEvidence(scene, incident), remedy: [closing(incident.number)] };
+    const evidence = { ...more, records: [record, ...more.records] };
+    if (incident === undefined || isOpen(incident))
+      return [
+        amber(
+          `a key is refused since ${date}; have its certificate revoked, then close the incident`,
+          `${date} から鍵を拒否しています。証明書の失効を請求し、障害の記録を完了してください`,
+          evidence,
+        ),
+      ];
+    return scene.now - record.time > YEAR
+      ? []
+      : [
+          green(
+            `a key is refused since ${date}, and its incident is closed`,
+            `${date} から鍵を拒否しており、障害の記録は完了しています`,
+            evidence,
+          ),
+        ];
+  });
+  if (findings.length > 0) return findings;
+  return [
+    green(
+      'no key was reported as compromised within a year; one that is, every node refuses at once',
+      '1 年以内に鍵の危殆化の報告はありません。報告された鍵は全ノードが直ちに拒否します',
+      { records: [{ leaf: 0 }] },
+    ),
+  ];
+});
+
+/** A recovery may have lost records of anybody, so its incident concerns every subscriber. */
+const recoveryReported = sinceVersion6((scene) => {
+  const record = scene.past.newest({ type: 'recovery' });
+  if (record === undefined) return [];
+  const date = dateOf(record.time);
+  const incident =
+    causedBy(scene, record) ??
+    reportedAfter(scene, record.leaf).find((one) => fieldsOf(one).subscribers?.includes(EVERYBODY));
+  if (incident === undefined)
+    return [
+      red(
+        `the cluster was recovered with its records up to ${date}, and no incident has told all subscribers that later ones may be lost`,
+        `${date} までの記録からクラスタを復旧しましたが、以降の記録が失われた可能性を全加入者に知らせる障害の記録がありません`,
+        { records: [record], remedy: explaining(` --subscriber ${EVERYBODY}`) },
+      ),
+    ];
+  const evidence = incidentEvidence(scene, incident);
+  const more = { ...evidence, records: [record, ...evidence.records], remedy: [closing(incident.number)] };
+  const [en, ja] = [
+    `the cluster was recovered with its records up to ${date}`,
+    `${date} までの記録からクラスタを復旧しました`,
+  ];
+  if (isOpen(incident))
+    return [amber(`${en}; that incident is open`, `${ja}。その障害の記録は未了です`, more)];
+  return scene.now - lastStepOf(incident).time > YEAR
+    ? []
+    : [green(`${en}; that incident is closed`, `${ja}。その障害の記録は完了しています`, more)];
+});
+
+const noneHeld: Check = ({ facts, past }) => {
+  const held = facts.devices.flatMap(({ id, held: isHeld }) => (isHeld ? [id] : []));
+  if (held.length === 0) return [];
+  return [
+    amber(
+      `held since a recovery, and not served: ${someOf(held)}`,
+      `復旧後に保留されたままで、サービスを受けられない機器：${someOf(held)}`,
+      {
+        records: [past.newest({ type: 'recovery' })],
+        remedy: ['taactl recovery review'],
+      },
+    ),
+  ];
+};
+
+/** While doubts are unknown, evidence that rests on a stolen key or a faulty clock cannot be answered with "in doubt". */
+const doubtsKnown = sinceVersion6(({ facts, past }) => {
+  if (facts.version < DOUBTS_VERSION) {
+    const cause = past.newest({ type: 'keyCompromised' }) ?? past.newest({ type: 'recovery' });
+    if (cause === undefined) return [];
+    return [
+      amber(
+        `certificates are in doubt, and subscribers can prove which only from version ${DOUBTS_VERSION} of the state machine on`,
+        `疑義のある証明書がありますが、加入者がそれを確認できるのは状態機械のバージョン ${DOUBTS_VERSION} からです`,
+        { records: [cause], remedy: [`taactl node raise-version ${DOUBTS_VERSION}`] },
+      ),
+    ];
+  }
+  const root = past.newest({ type: 'doubtRoot' });
+  if (root?.fields.bool('complete') !== false) return [];
+  return [
+    amber(
+      `it is unknown which certificates from before version ${DOUBTS_VERSION} are in doubt`,
+      `バージョン ${DOUBTS_VERSION} より前の証明書のうち、どれに疑義があるかが未登録です`,
+      { records: [root], remedy: ['taactl doubt enter'] },
+    ),
+  ];
+});
+
+/** Open incidents with one cause; there is nothing to say while there is none. */
+const openBecause = (code: string, en: string, ja: string) =>
+  sinceVersion6((scene) =>
+    incidentsOf(scene)
+      .filter((incident) => incident.cause?.code === code && isOpen(incident))
+      .map((incident) => {
+        const date = dateOf(incident.steps[0].time);
+        return amber(
+          `${en} on ${date}, and that incident is open`,
+          `${date} の${ja}について、障害の記録が未了です`,
+          {
+            ...incidentEvidence(scene, incident),
+            remedy: [closing(incident.number)],
+          },
+        );
+      }),
+  );
+
+/** One person can call anything an emergency. It is accounted for when its incident is closed. */
+const emergenciesExplained = openBecause(
+  'emergencyStop',
+  'the service was stopped without notice',
+  '予告なしの停止',
+);
+const clockFaultsExplained = openBecause(
+  'clockOutOfTolerance',
+  'a clock left its stated accuracy',
+  '時計の精度逸脱',
+);
+
+export const incidentChecks = {
+  compromisesHandled,
+  recoveryReported,
+  noneHeld,
+  doubtsKnown,
+  emergenciesExplained,
+  clockFaultsExplained,
+};

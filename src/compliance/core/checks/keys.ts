@@ -1,0 +1,169 @@
+/** How keys are made, kept, renewed and destroyed. */
+
+import type { PosixSeconds } from '../../../base/calendar.js';
+import { dayOf } from '../entry-history.js';
+import { amber, dateOf, DAY, finding, green, red, sinceVersion6, YEAR, type Scene } from '../finding.js';
+import type { PastRecord } from '../past.js';
+import { opening, REPORT_NOW, RESTART } from '../remedies.js';
+import { byReport, newestReports, withoutSafeguards } from './node-reports.js';
+import { workSince } from './register.js';
+
+const ENCRYPT = 'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000';
+const NEW_PASSPHRASE = "sudo -u taad sh -c 'umask 077; head -c 32 /dev/urandom | base64 > PASSPHRASE_FILE'";
+
+/** All three keys are replaced only after each has been encrypted, so that a failure leaves a node that can start. */
+const encrypting = (passin: string): readonly string[] => [
+  NEW_PASSPHRASE,
+  `sudo -u taad sh -ec 'umask 077; cd /etc/taad/keys; for k in *.key; do ${ENCRYPT}${passin} -passout file:PASSPHRASE_FILE -in $k -out $k.new; done; for k in *.key; do mv $k.new $k; done'`,
+  'sudoedit /etc/taad/taad.yaml',
+  RESTART,
+];
+
+export const keysEncrypted = byReport(({ keys, safeguards }, scene) => {
+  const names = keys.map(({ name }) => name).join(', ');
+  const [en, ja] = [
+    `its keys (${names}) are files encrypted with AES-256 under a passphrase`,
+    `鍵（${names}）はパスフレーズと AES-256 で暗号化したファイルです`,
+  ];
+  const clear = keys.flatMap(({ name, encrypted }) => (encrypted ? [] : [name])).join(', ');
+  if (clear !== '')
+    return red(
+      `its keys (${clear}) lie in the clear; encrypt them, and name a PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
+      `鍵（${clear}）が平文です。暗号化し、別のボリュームに置いた PASSPHRASE_FILE を taad.yaml の keys.passphraseFile に設定してください`,
+      { remedy: encrypting('') },
+    );
+  if (safeguards?.passphrase === undefined)
+    return withoutSafeguards(scene, `${en}; where that lies`, `${ja}。パスフレーズの保管場所`);
+  if (safeguards.passphrase.weak)
+    return amber(
+      `${en} that is easy to guess; name a new PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
+      `${ja}が、パスフレーズが弱すぎます。別のボリュームに新しい PASSPHRASE_FILE を作り、taad.yaml の keys.passphraseFile に設定してください`,
+      { remedy: encrypting(' -passin file:OLD_PASSPHRASE_FILE') },
+    );
+  if (safeguards.passphrase.besideKeys)
+    return amber(
+      `${en} that lies beside them, so a copy of that volume opens them; move it to another volume, and set keys.passphraseFile in taad.yaml`,
+      `${ja}が、パスフレーズが同じボリュームにあり、その複製だけで鍵を開けます。別のボリュームに移し、taad.yaml の keys.passphraseFile を変更してください`,
+      {
+        remedy: [
+          'sudo install -o taad -g taad -m 0400 OLD_PASSPHRASE_FILE PASSPHRASE_FILE && sudo shred -u OLD_PASSPHRASE_FILE',
+          'sudoedit /etc/taad/taad.yaml',
+          RESTART,
+        ],
+      },
+    );
+  return green(
+    `${en} that lies on another volume; no hardware security module`,
+    `${ja}。パスフレーズは別のボリュームにあります（HSM は使いません）`,
+    {},
+  );
+});
+
+/** As the node itself warns. */
+const RENEW_BEFORE = 60 * DAY;
+/** The criteria name no number. The evaluation of an algorithm is not relied on for longer than this. */
+const LONGEST_TLS = 5 * YEAR;
+
+const CA = '--authority CA_DIR --authority-passphrase-file CA_PASSPHRASE_FILE';
+
+const renewal = (key: string, cluster: string, node: string): readonly string[] =>
+  key === 'issuing'
+    ? [
+        `taactl ca renew-issuing ISSUING_PUBLIC_KEY ${CA} --cluster ${cluster} --name ${node} --out renewed`,
+        `taactl node renew-issuing renewed/${node}-issuing.crt`,
+        REPORT_NOW,
+      ]
+    : [
+        `openssl x509 -in TLS_CERTIFICATE -noout -pubkey > ${node}.pub`,
+        `taactl ca issue ${CA} --cluster ${cluster} --role node --name ${node} --public-key ${node}.pub --out renewed`,
+        `sudo install -o taad -g taad -m 0644 renewed/${node}.crt /etc/taad/tls.crt`,
+        REPORT_NOW,
+      ];
+
+export const keysInTime = byReport(({ keys }, { now, facts }, node) =>
+  keys.flatMap(({ name, algorithm, from = 0, until }) => {
+    if (until === undefined) return [];
+    const isTooLong = name === 'tls' && until - from > LONGEST_TLS;
+    const [en, ja] = isTooLong ? [', which is more than five years', '。5 年を超えています'] : ['', ''];
+    return finding(
+      until < now ? 'red' : isTooLong || until < now + RENEW_BEFORE ? 'amber' : 'green',
+      `its ${name} key (${algorithm}) is certified from ${dateOf(from)} until ${dateOf(until)}${en}`,
+      `${name} 鍵（${algorithm}）の有効期間は ${dateOf(from)}〜${dateOf(until)} です${ja}`,
+      { remedy: renewal(name, facts.cluster, node) },
+    );
+  }),
+);
+
+// ---- ceremonies ----------------------------------------------------------------------------------------------------
+
+type KeyEvent = Pick<PastRecord, 'leaf'> & { readonly time: PosixSeconds };
+
+/** Of each type, among which those are sought that bring or end a key. */
+const ORDERS = 64;
+/** A key may be made so many days before it is put to use. */
+const MADE_AHEAD = 90;
+
+const newestOf = (events: readonly (KeyEvent | undefined)[]): KeyEvent | undefined =>
+  events.flatMap((event) => event ?? []).sort((a, b) => b.leaf - a.leaf)[0];
+
+const membershipOrder = ({ past }: Scene, orders: readonly string[]): PastRecord | undefined =>
+  past
+    .records({ type: 'membershipOrder' }, ORDERS)
+    .find(({ fields }) => orders.includes(fields.text('order')));
+
+/** Each replacement both brings a key and ends one. That of a TLS key takes no order; only daily reports show it. */
+const replacements = (scene: Scene): readonly (KeyEvent | undefined)[] => [
+  scene.past.records({ type: 'issuerRenewed' }, ORDERS).find(({ fields }) => fields.has('replaces')),
+  ...newestReports(scene).map(({ report }) => {
+    const changed = report.safeguards?.tlsKey.changed;
+    return changed && { leaf: changed.after, time: changed.at };
+  }),
+];
+
+/** The ceremony of the first keys is asked for as an entry of the register. */
+export const newKeysWitnessed = sinceVersion6((scene) => {
+  const newest = newestOf([...replacements(scene), membershipOrder(scene, ['addNode', 'replaceNode'])]);
+  if (newest === undefined) return [];
+  const date = dateOf(newest.time);
+  return [
+    workSince(scene, 'key-ceremony', newest.leaf, dayOf(newest.time) - MADE_AHEAD) ??
+      red(
+        `a node got a new key on ${date}, and no key ceremony was signed since`,
+        `${date} にノードの鍵が新しくなりましたが、その後に署名された鍵生成の記録がありません`,
+        {
+          records: [newest],
+          remedy: opening({ kind: 'key-ceremony' }),
+        },
+      ),
+  ];
+});
+
+/** A node destroys its own copy of an issuing key. That all other copies are gone, only people can say. */
+export const endedKeysDestroyed = sinceVersion6((scene) => {
+  const { past, now } = scene;
+  const last = newestOf([
+    past.newest({ type: 'keyCompromised' }),
+    ...replacements(scene),
+    membershipOrder(scene, ['removeNode', 'replaceNode']),
+    past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields.text('act') === 'rotated'),
+  ]);
+  // The register does not remember much longer what was done about it.
+  if (last === undefined || now - last.time > YEAR)
+    return [
+      green('no key was replaced or compromised within a year', '1 年以内に交換・危殆化した鍵はありません', {
+        records: [{ leaf: 0 }],
+      }),
+    ];
+  const date = dateOf(last.time);
+  return [
+    workSince(scene, 'key-destruction', last.leaf, dayOf(last.time) - 1) ??
+      red(
+        `a key ended on ${date}, and its destruction is not in the register`,
+        `${date} に使用を終えた鍵の廃棄が台帳にありません`,
+        {
+          records: [last],
+          remedy: opening({ kind: 'key-destruction' }),
+        },
+      ),
+  ];
+});

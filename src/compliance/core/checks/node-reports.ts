@@ -1,0 +1,67 @@
+/** How checks read the daily reports of the nodes. */
+
+import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/node-report.js';
+import type { MemberFacts } from '../cluster-facts.js';
+import {
+  amber,
+  DAY,
+  ofEachNode,
+  red,
+  sinceVersion6,
+  type Check,
+  type Finding,
+  type Scene,
+} from '../finding.js';
+import type { PastRecord } from '../past.js';
+import { REPORT_NOW } from '../remedies.js';
+
+/** One daily report of a node may be missed. */
+export const REPORT_LASTS = 2 * DAY;
+
+export interface Reported {
+  readonly member: MemberFacts;
+  readonly record: PastRecord;
+  readonly report: NodeReport;
+}
+
+/** Of each member that has made one, whatever its age. */
+export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
+  facts.members.flatMap((member) =>
+    past
+      .records({ type: 'nodeReport', node: member.id }, 1)
+      .map((record) => ({ member, record, report: readNodeReport(record.fields) })),
+  );
+
+/** Nothing is concluded from a report that is too old. */
+export const byReport = (
+  check: (report: NodeReport, scene: Scene, node: string) => Finding | readonly Finding[],
+): Check =>
+  sinceVersion6(
+    ofEachNode((scene, { id }) => {
+      const record = scene.past.newest({ type: 'nodeReport', node: id });
+      if (record === undefined || scene.now - record.time > REPORT_LASTS) {
+        const more = { records: [record], remedy: [REPORT_NOW] };
+        return [red('no daily report in the last two days', '直近 2 日間の日次報告がありません', more)];
+      }
+      return [check(readNodeReport(record.fields), scene, id)]
+        .flat()
+        .map((found) => ({
+          ...found,
+          basis: found.basis ?? 'observed',
+          records: [record.leaf, ...found.records],
+        }));
+    }),
+  );
+
+/** For what version 6 does not record. @param remedy makes the record once the version is raised */
+export function withoutSafeguards({ facts }: Scene, en: string, ja: string, remedy = REPORT_NOW): Finding {
+  return facts.version < SAFEGUARDS_SINCE
+    ? amber(
+        `${en} is not recorded before version ${SAFEGUARDS_SINCE} of the state machine`,
+        `${ja}は、状態機械のバージョン ${SAFEGUARDS_SINCE} から記録されます`,
+        {
+          remedy: [`taactl node raise-version ${SAFEGUARDS_SINCE}`],
+        },
+      )
+    : amber(`${en} is not on record yet`, `${ja}はまだ記録されていません`, { remedy: [remedy] });
+}

@@ -1,0 +1,212 @@
+/**
+ * Whether notices have arrived. Only a record of delivery shows it: the state also settles a notice that was refused, has lapsed, or was
+ * made before its subscriber had a contact.
+ */
+
+import { asText } from '../../../base/cbor-reader.js';
+import { readDeliveryResult, type DeliveryResult } from '../../../history/deliveries.js';
+import { EVERYBODY } from '../../../register/entry.js';
+import { subscribersOf } from '../cluster-facts.js';
+import { fieldsOf, lastStepOf } from '../entry-history.js';
+import {
+  amber,
+  dateOf,
+  DAY,
+  FEW,
+  finding,
+  green,
+  sinceVersion6,
+  someOf,
+  word,
+  YEAR,
+  type Finding,
+  type Scene,
+} from '../finding.js';
+import type { PastRecord } from '../past.js';
+import { explainedAfter, explaining } from './incidents.js';
+
+/** Of notices, of their deliveries, and of registrations. With more in a year, the newest are judged. */
+const RECORDS = 8_192;
+/** For so long a notice can be sent again. */
+const OWED = 30 * DAY;
+
+export const noSubscriber = amber('there is no subscriber yet', 'まだ加入者がいません');
+
+export const deliveryKey = (notice: number, subscriber: string): string => `${notice} ${subscriber}`;
+
+interface Attempts {
+  /** By `deliveryKey`. */
+  readonly delivered: ReadonlyMap<string, PastRecord>;
+  readonly refused: ReadonlySet<string>;
+  /** The newest outcome at each contact that subscribers have now. */
+  readonly latest: readonly DeliveryResult[];
+  /** What became of notices before this leaf was not read. */
+  readonly start: number;
+}
+
+export function deliveryAttempts({ facts, past }: Scene): Attempts {
+  const records = past.records({ type: 'noticesSent' }, RECORDS).toReversed();
+  const details = new Map(facts.subscribers.map((subscriber) => [subscriber.id, subscriber.details]));
+  const [delivered, refused, latest] = [
+    new Map<string, PastRecord>(),
+    new Set<string>(),
+    new Map<string, DeliveryResult>(),
+  ];
+  for (const record of records)
+    for (const result of record.fields.maps('results', readDeliveryResult)) {
+      const { notice, subscriber, contact, outcome } = result;
+      if (outcome === 'delivered') delivered.set(deliveryKey(notice, subscriber), record);
+      if (outcome === 'refused') refused.add(deliveryKey(notice, subscriber));
+      if (outcome !== 'deferred' && details.get(subscriber) === result.details)
+        latest.set(`${contact} ${subscriber}`, result);
+    }
+  return {
+    delivered,
+    refused,
+    latest: [...latest.values()],
+    start: records.length < RECORDS ? 0 : (records[0]?.leaf ?? 0),
+  };
+}
+
+/** By subscriber, the leaf at which its first device was registered; 0 if that is too long ago. Earlier notices were not for it. */
+function arrivals({ facts, past }: Scene): ReadonlyMap<string, number> {
+  const leaves = new Map(
+    past.records({ type: 'registration' }, RECORDS).map(({ fields, leaf }) => [fields.text('device'), leaf]),
+  );
+  const first = new Map<string, number>();
+  for (const { id, subscriber } of facts.devices)
+    first.set(subscriber, Math.min(leaves.get(id) ?? 0, first.get(subscriber) ?? Infinity));
+  return first;
+}
+
+/** By subscriber, the notices of the last year that none of its contacts has accepted; oldest first. */
+function undelivered(
+  scene: Scene,
+  { delivered, start }: Attempts,
+): ReadonlyMap<string, readonly PastRecord[]> {
+  const since = arrivals(scene);
+  const lacking = new Map<string, PastRecord[]>([...since.keys()].sort().map((id) => [id, []]));
+  for (const notice of scene.past.records({ type: 'notice' }, RECORDS).toReversed()) {
+    const { leaf, time, fields } = notice;
+    if (leaf < start || scene.now - time > YEAR) continue;
+    for (const id of fields.optionalArray('subscribers', (value, path) => asText(value, {}, path)) ??
+      since.keys())
+      if (leaf > (since.get(id) ?? Infinity) && !delivered.has(deliveryKey(leaf, id)))
+        lacking.get(id)?.push(notice);
+  }
+  return lacking;
+}
+
+/** A notice that can no longer be sent is made up for by an incident that names the subscriber, with the letter that told it. */
+const isMadeUpFor = (scene: Scene, subscriber: string, { leaf, time }: PastRecord): boolean =>
+  explainedAfter(scene, leaf).some(
+    (incident) =>
+      lastStepOf(incident).time >= time + OWED &&
+      fieldsOf(incident).subscribers?.some((id) => id === subscriber || id === EVERYBODY),
+  );
+
+type Fault = 'noContact' | 'lost' | 'refusing' | 'late' | 'lapsed' | 'onItsWay';
+
+const sentences: Readonly<Record<Fault, readonly [en: string, ja: string]>> = {
+  noContact: ['no contact is known of', '連絡先のない加入者'],
+  lost: [
+    'a notice was refused or never sent, and has not reached',
+    '通知が拒否されたか未送信で、届いていない加入者',
+  ],
+  refusing: ['a contact refuses notices of', '連絡先が通知を拒否している加入者'],
+  late: [
+    'a notice has not arrived after a day, or a refusal, at',
+    '1 日以上経っても、または再送しても通知が届いていない加入者',
+  ],
+  lapsed: [
+    'a notice never arrived and is too old to be sent again; file the letter by which you told',
+    '通知が届かないまま再送期限を過ぎました。別途連絡した文書を登録してください。対象の加入者',
+  ],
+  onItsWay: ['a notice is on its way to', '通知を送信中の加入者'],
+};
+
+interface Case {
+  readonly fault: Fault;
+  readonly subscriber: string;
+  /** The oldest that it is about. */
+  readonly notice: PastRecord | undefined;
+}
+
+function casesOf(scene: Scene, attempts: Attempts): readonly Case[] {
+  const contactsOf = new Map(scene.facts.subscribers.map(({ id, contacts }) => [id, contacts]));
+  const refusing = new Set(
+    attempts.latest.flatMap(({ subscriber, outcome }) => (outcome === 'refused' ? [subscriber] : [])),
+  );
+  return [...undelivered(scene, attempts)].flatMap(([subscriber, notices]) => {
+    const contacts = contactsOf.get(subscriber) ?? [];
+    const lapsed = notices.find(
+      (notice) => scene.now - notice.time >= OWED && !isMadeUpFor(scene, subscriber, notice),
+    );
+    const notice = notices.find(({ time }) => scene.now - time < OWED);
+    const faultNow = (): Fault | null => {
+      if (contacts.length === 0) return 'noContact';
+      if (notice !== undefined && notice.leaf < Math.min(...contacts)) return 'lost';
+      if (refusing.has(subscriber)) return 'refusing';
+      if (notice === undefined) return null;
+      return scene.now - notice.time > DAY || attempts.refused.has(deliveryKey(notice.leaf, subscriber))
+        ? 'late'
+        : 'onItsWay';
+    };
+    const fault = faultNow();
+    return [
+      ...(fault === null ? [] : [{ fault, subscriber, notice }]),
+      ...(lapsed === undefined ? [] : [{ fault: 'lapsed', subscriber, notice: lapsed } as const]),
+    ];
+  });
+}
+
+function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
+  const [id, again] = [word(subscriber), notice === undefined ? '' : ` --again ${notice.leaf}`];
+  switch (fault) {
+    case 'noContact':
+      return [`taactl subscriber set ${id} --name COMPANY --email ADDRESS${again}`];
+    case 'lost':
+    case 'refusing':
+      return [`taactl subscriber set ${id} --email ADDRESS${again}`];
+    case 'late':
+      return [`taactl subscriber show ${id}`];
+    case 'lapsed':
+      return explaining(` --subscriber ${id}`);
+    case 'onItsWay':
+      return [];
+  }
+}
+
+function findingOf(fault: Fault, cases: readonly Case[]): Finding {
+  const [en, ja] = sentences[fault];
+  const [who, shown] = [someOf(cases.map(({ subscriber }) => subscriber)), cases.slice(0, FEW)];
+  const oldest = Math.min(...cases.map(({ notice }) => notice?.time ?? Infinity));
+  const since = Number.isFinite(oldest) ? dateOf(oldest) : null;
+  return finding(
+    fault === 'onItsWay' ? 'amber' : 'red',
+    `${en} ${who}${since === null ? '' : ` (since ${since})`}`,
+    `${ja}：${who}${since === null ? '' : `（${since} 以降）`}`,
+    { records: [...new Set(shown.map(({ notice }) => notice))], remedy: shown.flatMap(remedyOf) },
+  );
+}
+
+export const subscribersTold = sinceVersion6((scene) => {
+  const { length } = subscribersOf(scene.facts);
+  if (length === 0) return [noSubscriber];
+  const attempts = deliveryAttempts(scene);
+  const cases = casesOf(scene, attempts);
+  if (cases.length > 0)
+    return [...new Set(cases.map(({ fault }) => fault))].map((fault) =>
+      findingOf(
+        fault,
+        cases.filter((one) => one.fault === fault),
+      ),
+    );
+  return [
+    green(
+      `every subscriber (${length}) has a contact, and no notice of the last year is outstanding`,
+      `全 ${length} 加入者に連絡先があり、直近 1 年の通知に未達のものはありません`,
+      { records: [scene.past.newest({ type: 'subscriber' }), [...attempts.delivered.values()].at(-1)] },
+    ),
+  ];
+});

@@ -1,0 +1,177 @@
+/**
+ * The steps of the register's entries, read from the log. The state holds only what an entry says now; who signed it, when its
+ * documents were filed and how each attempt of a drill ended are in the records.
+ */
+
+import { hexOf } from '../../base/bytes.js';
+import type { PosixSeconds } from '../../base/calendar.js';
+import { asText } from '../../base/cbor-reader.js';
+import { outcomes, readFields, type Day, type EntryFields, type Outcome } from '../../register/entry.js';
+import { entryKindNames, firstStage, type EntryKind } from '../../register/kinds.js';
+import type { EntryFacts } from './cluster-facts.js';
+import { DAY } from './finding.js';
+import type { Past, PastRecord } from './past.js';
+
+interface Signatures {
+  /** Who proposed it, and then who approved it. Empty for an incident that began by itself. */
+  readonly signers: readonly string[];
+  /** The leaves of the approvals. */
+  readonly approvals: readonly number[];
+}
+
+export interface Step extends Pick<PastRecord, 'leaf' | 'time'>, Signatures {
+  /** The stage that the entry has after it. */
+  readonly stage: string;
+  /** What it sets. */
+  readonly fields: Partial<EntryFields>;
+  readonly closing?: { readonly outcome: Outcome; readonly reason: string };
+}
+
+export interface EntryHistory {
+  readonly number: number;
+  readonly kind: EntryKind;
+  /** Of an incident that began by itself: why, and the record of what happened. */
+  readonly cause?: { readonly code: string; readonly leaf: number };
+  /** Oldest first; the first one opened it. */
+  readonly steps: readonly [Step, ...Step[]];
+}
+
+/** By the number of the entry. */
+export type Histories = ReadonlyMap<number, EntryHistory>;
+
+/** Of each type of record: two for each entry that the state can hold. An entry that is older counts as declared by one person. */
+const RECORDS = 8_192;
+
+/** @returns a function that says who signed the record of an order */
+export function signaturesIn(past: Past): (record: PastRecord) => Signatures {
+  const votes = new Map<number, PastRecord[]>();
+  for (const vote of past.records({ type: 'orderVote' }, RECORDS).toReversed())
+    if (vote.fields.text('vote') === 'approved') {
+      const proposal = vote.fields.uint('proposal');
+      votes.set(proposal, [...(votes.get(proposal) ?? []), vote]);
+    }
+  return (record) => {
+    const approvals = votes.get(record.fields.optionalUint('proposal') ?? -1) ?? [];
+    return {
+      signers: [record, ...approvals].flatMap(({ fields }) => fields.optionalText('signer') ?? []),
+      approvals: approvals.map(({ leaf }) => leaf),
+    };
+  };
+}
+
+export function historiesIn(past: Past): Histories {
+  const signaturesOf = signaturesIn(past);
+  const histories = new Map<number, EntryHistory & { readonly steps: [Step, ...Step[]] }>();
+  const records = (['entryOpened', 'incident', 'entryChanged', 'entryClosed'] as const)
+    .flatMap((type) => past.records({ type }, RECORDS))
+    .sort((a, b) => a.leaf - b.leaf);
+  for (const record of records) {
+    const head = { leaf: record.leaf, time: record.time, ...signaturesOf(record) };
+    for (const { fields, ...opened } of openedBy(record))
+      histories.set(opened.number, {
+        ...opened,
+        steps: [{ ...head, stage: firstStage(opened.kind), fields }],
+      });
+    const steps = record.fields.has('after') ? histories.get(record.fields.uint('entry'))?.steps : undefined;
+    steps?.push({ ...head, ...changeBy(record, steps.at(-1)?.stage ?? '') });
+  }
+  return histories;
+}
+
+function openedBy({ fields }: PastRecord): readonly (Omit<EntryHistory, 'steps'> & Pick<Step, 'fields'>)[] {
+  if (fields.has('entries'))
+    return fields
+      .maps('entries', (entry) => ({ kind: entry.oneOf('kind', entryKindNames), fields: readFields(entry) }))
+      .map((entry, place) => ({ ...entry, number: fields.uint('first') + place }));
+  if (!fields.has('cause')) return [];
+  const subscribers = fields.array('subscribers', (id, path) => asText(id, {}, path));
+  const cause = { code: fields.text('cause'), leaf: fields.uint('because') };
+  return [{ number: fields.uint('entry'), kind: 'incident', cause, fields: { subscribers } }];
+}
+
+function changeBy({ fields }: PastRecord, stage: string): Pick<Step, 'stage' | 'fields' | 'closing'> {
+  if (fields.has('outcome'))
+    return {
+      stage,
+      fields: {},
+      closing: { outcome: fields.oneOf('outcome', outcomes), reason: fields.text('reason') },
+    };
+  return {
+    stage: fields.value('stage') === null ? stage : fields.text('stage'),
+    fields: fields.map('change', readFields),
+  };
+}
+
+export const lastStepOf = ({ steps }: EntryHistory): Step => steps.at(-1) ?? steps[0];
+
+/** What the entry says after all its steps. */
+export const fieldsOf = ({ steps }: EntryHistory): Partial<EntryFields> =>
+  steps.reduce<Partial<EntryFields>>((all, { fields }) => ({ ...all, ...fields }), {});
+
+export const dayOf = (time: PosixSeconds): Day => Math.floor(time / DAY);
+
+type Filed = Pick<EntryFacts, 'number' | 'kind' | 'sites' | 'documents' | 'erased'>;
+
+/**
+ * Adds to each entry the day on which its newest document was first filed, for that kind and those sites. Neither a new date nor a new
+ * entry makes an old file young. The TAA policy is renewed without a new file, by a review that takes the signatures of a permission.
+ */
+export function withFilingDays<T extends Filed>(
+  entries: readonly T[],
+  histories: Histories,
+): (T & { readonly filed: Day | null })[] {
+  const keyOf = (kind: EntryKind, sites: readonly string[], hash: Uint8Array): string =>
+    JSON.stringify([kind, sites.toSorted(), hexOf(hash)]);
+  const firstFiled = new Map<string, Day>();
+  for (const history of histories.values()) {
+    const { sites = [] } = fieldsOf(history);
+    for (const { time, fields } of history.steps)
+      for (const key of (fields.documents ?? []).map((hash) => keyOf(history.kind, sites, hash)))
+        firstFiled.set(key, Math.min(dayOf(time), firstFiled.get(key) ?? Infinity));
+  }
+  return entries.map((entry) => {
+    const { number, kind, sites, documents, erased } = entry;
+    const days =
+      kind === 'taa-policy'
+        ? (histories.get(number)?.steps ?? []).map(({ time }) => dayOf(time))
+        : documents.flatMap((hash, n) =>
+            erased[n] === true ? [] : (firstFiled.get(keyOf(kind, sites, hash)) ?? []),
+          );
+    // Before the first clock has synchronised, records have no time.
+    const newest = Math.max(0, ...days);
+    return { ...entry, filed: newest === 0 ? null : newest };
+  });
+}
+
+/**
+ * The state forgets a closed entry after a year, but a key ceremony counts for as long as its keys are in use. Nodes give the documents
+ * of a forgotten entry only to the team.
+ */
+export function forgottenCeremonies(
+  entries: readonly EntryFacts[],
+  histories: Histories,
+): readonly EntryFacts[] {
+  const known = new Set(entries.map(({ number }) => number));
+  return [...histories.values()].flatMap((history): readonly EntryFacts[] => {
+    const { number, kind, steps } = history;
+    const { leaf: changed, stage, closing } = lastStepOf(history);
+    if (kind !== 'key-ceremony' || known.has(number) || closing === undefined) return [];
+    const { documents = [], from = null, responsible = null } = fieldsOf(history);
+    return [
+      {
+        ...{
+          of: null,
+          sites: [],
+          subscribers: [],
+          until: null,
+          due: null,
+          since: null,
+          expected: null,
+          texts: null,
+        },
+        ...{ number, kind, stage, from, responsible, readers: 'team', opened: steps[0].leaf, changed },
+        ...{ closed: 0n, outcome: closing.outcome, documents, erased: documents.map(() => false), sizes: [] },
+      },
+    ];
+  });
+}
