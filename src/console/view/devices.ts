@@ -104,7 +104,7 @@ const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...
     held: [
       'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
       'taactl recovery review',
-      'taactl recovery release DEVICE',
+      'taactl recovery release DEVICE --confirm CODE --reason TEXT',
     ],
     silent: [
       'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
@@ -136,7 +136,7 @@ const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...
     held: [
       'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
       'taactl recovery review',
-      'taactl recovery release DEVICE',
+      'taactl recovery release DEVICE --confirm CODE --reason TEXT',
     ],
     silent: [
       '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
