@@ -4,11 +4,16 @@ import type { CertificatesOfDevice } from '../../src/auditor/certificates-in-dou
 import { doubtWords } from '../../src/authority/concerns/titles.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { hexOf } from '../../src/base/bytes.js';
+import { readInstant } from '../../src/files/written-instant.js';
+import { approvedLeapTable } from '../../src/operator/approved-leap-table.js';
 import type { Connection } from '../../src/operator/connection.js';
+import type { LeapTable } from '../../src/time/leap-table.js';
+import type { TaiNs } from '../../src/time/types.js';
+import { formatUtc } from '../../src/time/utc-label.js';
 import { isWithdrawn, type Doubt, type DoubtPeriod } from '../../src/verify/doubts/doubt.js';
 import type { DoubtsInLog } from '../../src/verify/doubts/doubts-in-log.js';
 import type { Issuer } from '../../src/verify/doubts/key-history.js';
-import { utc } from './durations.js';
+import { written } from './durations.js';
 import type { Change } from './order-changes.js';
 import type { Session } from './settings.js';
 import { renderTable } from './table.js';
@@ -42,34 +47,38 @@ export async function readDoubts(
   return { found: await doubtsFromLog(log, size, first, () => tellOfReading(session)), size };
 }
 
-export const periodText = ({ since, until }: DoubtPeriod): string =>
-  `${since === null ? 'any time' : `since ${utc(since)}`} until ${utc(until)}`;
+/** An end of a period, read with the leap seconds that verifiers will use. @throws CliError usage */
+export const parseEnd = (flag: string, text: string, leap: LeapTable): TaiNs =>
+  written(flag, () => readInstant(text, leap));
+
+export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): string =>
+  `${since === null ? 'any time' : `since ${formatUtc(since, leap)}`} until ${formatUtc(until, leap)}`;
 
 /** For example "the key of the device was reported as stolen: since S until U, reported at R". */
-export function doubtSentence(doubt: Doubt): string {
+export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
   const { cause, node, reported, amendment } = doubt;
-  const said = `${doubtWords[cause].en}${node === null ? '' : ` (${node})`}: ${periodText(doubt)}, reported at ${utc(reported)}`;
-  return amendment === null ? said : `${said}; ${amendment.kind} at ${utc(amendment.time)}`;
+  const said = `${doubtWords[cause].en}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported at ${formatUtc(reported, leap)}`;
+  return amendment === null ? said : `${said}; ${amendment.kind} at ${formatUtc(amendment.time, leap)}`;
 }
 
-const periodJson = ({ since, until }: DoubtPeriod) => ({
-  since: since === null ? null : utc(since),
-  until: utc(until),
+const periodJson = ({ since, until }: DoubtPeriod, leap: LeapTable) => ({
+  since: since === null ? null : formatUtc(since, leap),
+  until: formatUtc(until, leap),
 });
 
-export const doubtJson = ({ amendment, ...doubt }: Doubt) => ({
+export const doubtJson = ({ amendment, ...doubt }: Doubt, leap: LeapTable) => ({
   doubt: String(doubt.id),
   cause: doubt.cause,
   devices: doubt.devices,
   node: doubt.node,
   keySha256: doubt.key === null ? null : hexOf(doubt.key),
-  ...periodJson(doubt),
-  reported: utc(doubt.reported),
+  ...periodJson(doubt, leap),
+  reported: formatUtc(doubt.reported, leap),
   amendment: amendment && {
     kind: amendment.kind,
-    time: utc(amendment.time),
+    time: formatUtc(amendment.time, leap),
     leaf: String(amendment.leaf),
-    original: periodJson(amendment.original),
+    original: periodJson(amendment.original, leap),
   },
 });
 
@@ -88,13 +97,18 @@ export async function doubtChanges(
   connection: Connection,
   order: Order<'correctDoubt' | 'withdrawDoubt' | 'enterDoubts'>,
 ): Promise<readonly Change[]> {
+  const leap = await approvedLeapTable(connection);
   if (order.command === 'enterDoubts')
-    return order.doubts.map((doubt) => ({ what: `doubt ${doubt.id}`, from: null, to: doubtSentence(doubt) }));
+    return order.doubts.map((doubt) => ({
+      what: `doubt ${doubt.id}`,
+      from: null,
+      to: doubtSentence(doubt, leap),
+    }));
   const { listDoubts } = await import('../../src/operator/doubts.js');
   const known = (await listDoubts(connection))?.doubts.filter(({ id }) => id === order.doubt) ?? [];
   return known.map((doubt) => ({
     what: `doubt ${doubt.id} (${doubtWords[doubt.cause].en})`,
-    from: isWithdrawn(doubt) ? 'withdrawn' : periodText(doubt),
-    to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order),
+    from: isWithdrawn(doubt) ? 'withdrawn' : periodText(doubt, leap),
+    to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order, leap),
   }));
 }

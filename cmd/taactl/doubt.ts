@@ -1,7 +1,10 @@
 /** `taactl doubt`: what puts certificates and moments in doubt, and the orders that correct, withdraw or enter it. */
 
 import type { Order } from '../../src/authority/orders/index.js';
+import { approvedLeapTable } from '../../src/operator/approved-leap-table.js';
 import { nameOf } from '../../src/operator/device-name.js';
+import type { TaiNs } from '../../src/time/types.js';
+import { formatUtc } from '../../src/time/utc-label.js';
 import { isSameDoubt } from '../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import {
@@ -9,11 +12,11 @@ import {
   doubtJson,
   doubtSentence,
   DOUBTS_NOT_KEPT,
+  parseEnd,
   periodText,
   readDoubts,
   UNKNOWN_DOUBTS,
 } from './doubt-text.js';
-import { parseInstant, utc } from './durations.js';
 import { command, group, optional, reason, withDryRun } from './options.js';
 import { requireVersion, submitOrder } from './orders.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
@@ -80,10 +83,12 @@ const list = command(
       const listed = await listing(connected, session);
       const { doubts, note } = listed;
       const subjectOf = await subjects(connected);
+      const leap = await approvedLeapTable(connected.connection);
       const document = {
         complete: note === null,
-        doubts: doubts.map((doubt) => ({ ...doubtJson(doubt), state: stateOf(doubt, listed) })),
+        doubts: doubts.map((doubt) => ({ ...doubtJson(doubt, leap), state: stateOf(doubt, listed) })),
       };
+      const seconds = (time: TaiNs): string => formatUtc(time, leap).replace(/\.[0-9]+Z$/, 'Z');
       const table = (): string =>
         renderTable<Doubt>(
           [
@@ -105,8 +110,6 @@ const list = command(
     }),
 );
 
-const seconds = (time: Doubt['until']): string => utc(time).replace(/\.[0-9]+Z$/, 'Z');
-
 const show = command(
   'show <number>',
   'show a doubt and the certificates to which it applies',
@@ -123,19 +126,22 @@ const show = command(
       // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
       const certificates = connection.isOfSubscriber ? null : await certificatesInDoubt(connection, doubts);
       const subjectOf = await subjects(connected);
+      const leap = await approvedLeapTable(connected.connection);
       const { amendment } = doubt;
       const document = {
-        ...doubtJson(doubt),
+        ...doubtJson(doubt, leap),
         state: stateOf(doubt, listed),
         certificatesInDoubt: certificates?.map((each) => ({ ...each })) ?? null,
       };
       print(session, flags, document, () =>
         [
           renderFields([
-            ...doubts.map((each) => [`doubt ${id}`, doubtSentence(each)] as const),
+            ...doubts.map((each) => [`doubt ${id}`, doubtSentence(each, leap)] as const),
             ['concerns', doubts.map(subjectOf).join(', ')],
             ['state', document.state],
-            ...(amendment === null ? [] : [['first reported as', periodText(amendment.original)] as const]),
+            ...(amendment === null
+              ? []
+              : [['first reported as', periodText(amendment.original, leap)] as const]),
             [
               'records',
               [id, ...(amendment === null ? [] : [amendment.leaf])].map((leaf) => `leaf ${leaf}`).join(', '),
@@ -178,15 +184,16 @@ const correct = command(
       .option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
-    const isOpen = flags.since?.trim().toLowerCase() === 'unknown';
-    const since =
-      flags.since === undefined ? undefined : isOpen ? null : parseInstant('--since', flags.since);
-    const until = flags.until === undefined ? undefined : parseInstant('--until', flags.until);
     let period = '';
     const correction = async (connected: Connected): Promise<Order> => {
+      const leap = await approvedLeapTable(connected.connection);
+      const isOpen = flags.since?.trim().toLowerCase() === 'unknown';
+      const since =
+        flags.since === undefined ? undefined : isOpen ? null : parseEnd('--since', flags.since, leap);
+      const until = flags.until === undefined ? undefined : parseEnd('--until', flags.until, leap);
       const doubt = await doubtInState(connected, id);
       const next = { since: since === undefined ? doubt.since : since, until: until ?? doubt.until };
-      period = periodText(next);
+      period = periodText(next, leap);
       if (next.since !== null && next.since > next.until)
         throw usageError(`the period would end before it begins: ${period}`);
       if (next.since === doubt.since && next.until === doubt.until && doubt.amendment?.kind !== 'withdrawn')
@@ -216,16 +223,16 @@ const enter = command(
   (sub) => withDryRun(sub),
   async (flags, session) => {
     const { orderToEnter } = await import('../../src/operator/enter-doubts.js');
-    const next = await withConnection(flags, session, async ({ connection }) => {
+    const { next, leap } = await withConnection(flags, session, async ({ connection }) => {
       await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
       const { found, size } = await readDoubts(connection, session);
-      return orderToEnter(found, size);
+      return { next: orderToEnter(found, size), leap: await approvedLeapTable(connection) };
     });
     if (next === null)
       return print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
     const { doubts, logSize } = next;
     return submitOrder(flags, session, next, null, [
-      ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt)] as const),
+      ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
       logSize === null
         ? ['next', 'More doubts remain than one order holds. Run taactl doubt enter again.']
         : ['complete', `The cluster lists every doubt that its first ${logSize} records cause.`],

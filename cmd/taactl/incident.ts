@@ -4,15 +4,16 @@ import type { RecordType } from '../../src/authority/records.js';
 import { equalBytes } from '../../src/base/bytes.js';
 import type { CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';
+import { approvedLeapTable } from '../../src/operator/approved-leap-table.js';
 import type { Connection } from '../../src/operator/connection.js';
 import { EVERYBODY } from '../../src/register/entry.js';
 import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../src/time/types.js';
+import { formatUtc } from '../../src/time/utc-label.js';
 import { integerOf, recordOf } from '../../src/verify/audit-records.js';
 import { concernsDevice, type Doubt } from '../../src/verify/doubts/doubt.js';
 import { foundTable, recordJson, seen, tellOfReading } from './audit.js';
 import { certificatesTable, doubtJson, doubtSentence, readDoubts } from './doubt-text.js';
-import { utc } from './durations.js';
 import { command } from './options.js';
 import { exitCodes, usageError } from './outcome.js';
 import { recordAt } from './proposal.js';
@@ -134,8 +135,6 @@ async function timelineOf(connection: Connection, entry: KnownEntry, from: bigin
   return { records: records.sort((a, b) => a.index - b.index), cut };
 }
 
-const timeText = (time: bigint | null): string | null => (time === null ? null : utc(taiNs(time)));
-
 export const incidentCommand = command(
   'incident <number>',
   'the timeline of an incident and the certificates that it puts in doubt, from the log',
@@ -155,9 +154,12 @@ export const incidentCommand = command(
         (doubt) => devices?.some((device) => concernsDevice(doubt, device)) ?? true,
       );
       const doubtful = await certificatesInDoubt(connection, doubts, devices);
+      const leap = await approvedLeapTable(connection);
       const period = periodOf(doubts, entry);
       const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
       const { records, cut } = await timelineOf(connection, entry, began - BEFORE, session);
+      const timeText = (time: bigint | null): string | null =>
+        time === null ? null : formatUtc(taiNs(time), leap);
       const [since, until] = [timeText(period.since), timeText(period.until)];
       if (doubtful === null) session.exitCode = exitCodes.notFullyChecked;
       const document = {
@@ -165,7 +167,7 @@ export const incidentCommand = command(
         cause: cause?.name ?? null,
         measured: { since, until },
         certificatesInDoubt: doubtful?.map((each) => ({ ...each })) ?? null,
-        doubts: doubts.map(doubtJson),
+        doubts: doubts.map((doubt) => doubtJson(doubt, leap)),
         timeline: records.map(recordJson),
         cutShort: cut,
       };
@@ -187,7 +189,7 @@ export const incidentCommand = command(
                 : `${incidentCauses[cause.name].en}, leaf ${cause.leaf}`,
             ],
             ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
-            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt)] as const),
+            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
             ['in doubt', inDoubt],
             ...(cut.length === 0
               ? []

@@ -8,9 +8,11 @@ import { join } from 'node:path';
 import type { CertificatesOfDevice } from '../../src/auditor/certificates-in-doubt.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { equalBytes, hexOf } from '../../src/base/bytes.js';
+import { approvedLeapTable } from '../../src/operator/approved-leap-table.js';
 import type { Committed, Details } from '../../src/operator/ordering.js';
-import { taiFromDate } from '../../src/time/leap-table.js';
+import { taiFromDate, type LeapTable } from '../../src/time/leap-table.js';
 import type { TaiNs } from '../../src/time/types.js';
+import { formatUtc } from '../../src/time/utc-label.js';
 import { DOUBTS_VERSION, type KeyUses } from '../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
@@ -22,9 +24,9 @@ import {
   doubtSentence,
   DOUBTS_NOT_KEPT,
   firstMembers,
+  parseEnd,
   UNKNOWN_DOUBTS,
 } from './doubt-text.js';
-import { parseInstant, utc } from './durations.js';
 import { lateNodes } from './late-nodes.js';
 import { command, group, needed, optional, reason, withDryRun } from './options.js';
 import { rehearse } from './orders.js';
@@ -74,10 +76,14 @@ const compromise = command(
       .option('out', { type: 'string', default: '.', describe: 'directory for the request to revoke it' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const since = flags.since === undefined ? null : parseInstant('--since', flags.since);
-      if (since !== null && since > taiFromDate(Date.now())) throw usageError('--since is in the future');
       await connected.connection.askNewest();
-      const version = await requireKnown(connected);
+      const { version, now } = await requireKnown(connected);
+      const leap = await approvedLeapTable(connected.connection);
+      const since = flags.since === undefined ? null : parseEnd('--since', flags.since, leap);
+      // Cluster time stands still between two entries, and this computer's clock may be behind.
+      if (since !== null && since > now && since > taiFromDate(Date.now()))
+        throw usageError('--since is in the future');
+      const sinceText = since === null ? null : formatUtc(since, leap);
       const key = await keyGiven(connected, flags.lostKey);
       const holders = await holdersOf(connected, key.spki);
       const uses = version < DOUBTS_VERSION ? undefined : await usesOf(connected, key.spki, holders);
@@ -88,25 +94,28 @@ const compromise = command(
         reason: flags.reason,
       });
       if (flags.dryRun === true) return rehearse(flags, session, connected, steps);
-      const request = await requestFor(connected, key, flags, since);
+      const request = await requestFor(connected, key, flags, sinceText);
       const done = await carryOut(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const late = await lateNodes(connected.connection, last);
       const found = await findingsOf(connected, key.spki);
-      tell(session, flags, { key, since, done, late, found, files: request?.files ?? [] });
+      tell(session, flags, { key, since, leap, done, late, found, files: request?.files ?? [] });
     }),
 );
 
 export const keyCommands = group('key', 'keys that must not be used any more', 'compromise', [compromise]);
 
-/** Before any order is given: an older cluster knows only some of them. @returns the state machine version */
-async function requireKnown({ connection }: Connected): Promise<number> {
+/** Before any order is given: an older cluster knows only some of them. @returns the state machine version and the cluster time */
+async function requireKnown({
+  connection,
+}: Connected): Promise<{ readonly version: number; readonly now: bigint }> {
   const { versionFor } = await import('../../src/authority/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
   const { value } = await connection.call('GetStatus', {});
-  if (value.stateMachineVersion >= version) return value.stateMachineVersion;
+  if (value.stateMachineVersion >= version)
+    return { version: value.stateMachineVersion, now: BigInt(value.clusterTimeTaiNs) };
   throw new CliError(
     exitCodes.failed,
     'STATE_MACHINE_OLDER',
@@ -274,7 +283,7 @@ async function requestFor(
   { connection, credentials }: Connected,
   { certificate, spki }: GivenKey,
   { out, reason: why, privateKey, privateKeyPassphraseFile }: RequestFlags,
-  since: TaiNs | null,
+  since: string | null,
 ): Promise<{ readonly files: readonly string[]; readonly write: () => void } | null> {
   if (certificate === null) return null;
   const { readUnitCertificate } = await import('../../src/verify/time-stamp-token.js');
@@ -285,7 +294,7 @@ async function requestFor(
   const { refuseExisting, writeTogether } = await import('../../src/operator/new-files.js');
   const name = join(out, `revoke-${fingerprintOf(certificate).slice(0, 16)}`);
   const by = `${credentials.person.name}, ${connection.cluster}`;
-  const text = revocationText({ certificate, since: since === null ? null : utc(since), reason: why, by });
+  const text = revocationText({ certificate, since, reason: why, by });
   const made = [{ file: `${name}.txt`, contents: text }];
   if (privateKey !== undefined) {
     const { readKeyFile, readPassphrase } = await import('../../src/pki/key-store.js');
@@ -333,13 +342,18 @@ async function findingsOf({ connection }: Connected, spki: Uint8Array): Promise<
 interface Told {
   readonly key: GivenKey;
   readonly since: TaiNs | null;
+  readonly leap: LeapTable;
   readonly done: readonly Done[];
   readonly late: readonly string[];
   readonly found: Findings | null;
   readonly files: readonly string[];
 }
 
-function tell(session: Session, flags: GlobalFlags, { key, since, done, late, found, files }: Told): void {
+function tell(
+  session: Session,
+  flags: GlobalFlags,
+  { key, since, leap, done, late, found, files }: Told,
+): void {
   const doubtful = found?.certificates ?? null;
   // One signature does not change the period of a doubt that exists already.
   const other = found?.doubts.find(
@@ -347,7 +361,7 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, fo
   );
   const document = {
     keySha256: fingerprintOf(key.spki),
-    since: since === null ? null : utc(since),
+    since: since === null ? null : formatUtc(since, leap),
     orders: done.map(({ command: name, whom, committed }) => ({
       command: name,
       whom,
@@ -356,7 +370,7 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, fo
     })),
     notAppliedYet: late,
     certificatesInDoubt: doubtful === null ? null : doubtful.map((each) => ({ ...each })),
-    doubts: found?.doubts.map(doubtJson) ?? null,
+    doubts: found?.doubts.map((doubt) => doubtJson(doubt, leap)) ?? null,
     revocationRequest: files,
   };
   const stateOf = ({ committed }: Done): string =>
@@ -373,7 +387,7 @@ function tell(session: Session, flags: GlobalFlags, { key, since, done, late, fo
         ['not applied yet', late.length === 0 ? 'none: every node refuses it' : late.join(', ')],
         ...files.map((file) => ['for the authority', file] as const),
         ['next', 'give whoever used it another key: taactl client add-key, person rotate, ca renew-issuing'],
-        ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt)] as const),
+        ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
         ...(other === undefined
           ? []
           : [

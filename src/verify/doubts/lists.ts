@@ -86,7 +86,7 @@ export class DoubtTree {
     this.#devices = devices;
     this.#leaves = Array.from(own, ([device, list]) =>
       encode({
-        salt: sha256(concat([seed, bytesOf(device ?? '')])).subarray(0, SALT_BYTES),
+        salt: sha256(concat([seed, bytesOf(device ?? '')])).slice(0, SALT_BYTES),
         device: device ?? undefined,
         doubts: list.map(doubtBody),
       }),
