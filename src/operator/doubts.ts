@@ -25,7 +25,7 @@ export const NOT_KEPT: FetchedDoubts = {
     'The cluster keeps doubts only from state machine version 7 on. Its operator raises the version with taactl node raise-version.',
 };
 
-/** The doubts file of a device, dated about now. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
+/** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
 export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
   const answer = await unlessUnknown(connection.call('GetDoubts', { device }, FILE_DEADLINE_MS));
   const file = new Uint8Array(answer?.value.file ?? []);

@@ -8,8 +8,8 @@ import type { ListDoubtsResponse } from '../wire/gen/taa/v1/ListDoubtsResponse.j
 export interface DoubtSource {
   /** Null while the state machine version is below 7. */
   known(): KnownDoubts | null;
-  /** The doubts file of a device, dated now if the cluster has a quorum; empty below version 7. Rejects with an RpcError. */
-  file(device: string, signal: AbortSignal): Promise<Uint8Array>;
+  /** The doubts file of a device, with a recent date if the cluster has a quorum; empty below version 7. Rejects with an RpcError. */
+  file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array>;
 }
 
 /** @param isOwn for a subscriber, who learns neither of other devices' doubts nor that another device shares one of its own */

@@ -72,7 +72,7 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin' | 'doubts'>, 
     GetDoubts: async (request, caller, signal) => {
       const device = textOf('device', request.device, 128);
       if (caller.role === 'client') requireOwnDevice(doors, device, caller);
-      return { file: await doors.doubts.file(device, signal) };
+      return { file: await doors.doubts.file(device, caller.role !== 'client', signal) };
     },
 
     ListDoubts: () => listDoubts(doors.doubts),

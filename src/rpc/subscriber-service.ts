@@ -115,7 +115,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
     GetDoubts: async (request, caller, signal) => {
       const device = textOf('device', request.device, 128);
       new Asker(admin, caller).requireDevice(device);
-      return { file: await doors.doubts.file(device, signal) };
+      return { file: await doors.doubts.file(device, false, signal) };
     },
 
     ListDoubts: inTurn((_request, asker) => {

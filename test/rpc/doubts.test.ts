@@ -6,7 +6,7 @@ import { ServedDoubts } from '../../src/host/served-doubts.js';
 import { fetchDoubtsFile, listDoubts } from '../../src/operator/doubts.js';
 import { verifyDoubts } from '../../src/verify/doubts/file.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
-import { runOf, S, START } from '../authority/cluster.js';
+import { MS, registration, runOf, S, START } from '../authority/cluster.js';
 import { clockChange } from '../authority/doubt-stories.js';
 import { text } from '../verify/random.js';
 import { answerOf, cluster as pki } from './fake-node.js';
@@ -21,10 +21,11 @@ async function served(t: ExecutionContext, version = 7) {
     world.order({ command: 'raiseVersion', version: 7 });
   }
   const servers = await world.serve(t);
-  const network = { hasQuorum: true };
-  const doubtRoot = (done: () => void): void => {
+  const network = { hasQuorum: true, proposals: 0 };
+  const doubtRoot = (done: (outcome: { readonly status: string }) => void): void => {
+    network.proposals += 1;
     if (network.hasQuorum) cluster.propose('n1', { kind: 'doubtRoot' });
-    done();
+    queueMicrotask(() => done({ status: network.hasQuorum ? 'accepted' : 'unknown' }));
   };
   const doubts = new ServedDoubts(
     { authority: cluster.authority, testimony: { doubtRoot } },
@@ -37,9 +38,10 @@ async function served(t: ExecutionContext, version = 7) {
           .body(hash)
           .then(({ salt, body }) => ({ salt, bytes: body })),
     },
+    () => Number(cluster.now / MS),
   );
   servers.node.doors.doubts.known = () => doubts.known();
-  servers.node.doors.doubts.file = (device, signal) => doubts.file(device, signal);
+  servers.node.doors.doubts.file = (...given) => doubts.file(...given);
   const fetch = async () => {
     const fetched = await fetchDoubtsFile(servers.connection, world.device);
     return fetched.ok ? verifyDoubts(fetched.file, world.trust, nodeVerifier) : fetched;
@@ -57,7 +59,7 @@ test.serial('a fetched doubts file is dated now, and without a quorum as of the 
   t.regex(doubts.warnings.join(), /taactl doubt enter/);
   world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });
   t.deepEqual(doubts.warnings, []);
-  world.wait(30n * S);
+  world.wait(90n * S);
   network.hasQuorum = false;
   t.like(await fetch(), { ok: true, asOf: START + 30n * S, complete: true });
 });
@@ -79,6 +81,31 @@ test.serial(
       doubts: [{ ...first, devices: [device] }, common],
       complete: false,
     });
+  },
+);
+
+test.serial(
+  'callers cannot make the log grow by asking, and still get every new doubt and device at once',
+  async (t) => {
+    const { world, network, doubts, fetch } = await served(t);
+    const ask = (device: string, isForStaff: boolean) =>
+      doubts.file(device, isForStaff, new AbortController().signal);
+    await Promise.all(Array.from({ length: 5 }, () => ask(world.device, true)));
+    t.is(network.proposals, 1, 'concurrent calls share one');
+    world.wait(59n * S);
+    t.like(await fetch(), { asOf: START });
+    world.cluster.propose('n1', clockChange(world.cluster.now, 'synchronised', 'disrupted', 'outvoted'));
+    t.like(await fetch(), { asOf: START + 59n * S, doubts: [{ cause: 'clockFault' }] });
+    t.is(network.proposals, 1, 'a subscriber gets the last root for a minute');
+    await ask(world.device, true);
+    await ask(world.device, true);
+    t.is(network.proposals, 2, 'staff get it for a second');
+    const newcomer = { ...registration('newcomer'), spki: world.key.spki };
+    world.order(newcomer);
+    await ask(world.cluster.authority.deviceByIdentity(newcomer.identity)?.id ?? '', false);
+    t.is(network.proposals, 3);
+    world.wait(60n * S);
+    t.like(await fetch(), { asOf: world.cluster.now });
   },
 );
 

@@ -93,16 +93,16 @@ export interface LogServiceClient extends grpc.Client {
   getConsistencyProof(argument: _taa_v1_GetConsistencyProofRequest, callback: grpc.requestCallback<_taa_v1_GetConsistencyProofResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
-   * the date of the last such record. A client can ask only for its own device.
+   * The doubts file of a device. Its date is at most a second old for staff, and a minute for others; without a quorum it can be
+   * older. A client can ask only for its own device.
    */
   GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   GetDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   GetDoubts(argument: _taa_v1_GetDoubtsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   GetDoubts(argument: _taa_v1_GetDoubtsRequest, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
-   * the date of the last such record. A client can ask only for its own device.
+   * The doubts file of a device. Its date is at most a second old for staff, and a minute for others; without a quorum it can be
+   * older. A client can ask only for its own device.
    */
   getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
   getDoubts(argument: _taa_v1_GetDoubtsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetDoubtsResponse__Output>): grpc.ClientUnaryCall;
@@ -252,8 +252,8 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   GetConsistencyProof: grpc.handleUnaryCall<_taa_v1_GetConsistencyProofRequest__Output, _taa_v1_GetConsistencyProofResponse>;
   
   /**
-   * The doubts file of a device. The node first has the cluster record the present state of its doubts; without a quorum the file has
-   * the date of the last such record. A client can ask only for its own device.
+   * The doubts file of a device. Its date is at most a second old for staff, and a minute for others; without a quorum it can be
+   * older. A client can ask only for its own device.
    */
   GetDoubts: grpc.handleUnaryCall<_taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse>;
   
