@@ -153,7 +153,7 @@ const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconcl
 const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
 
 /** Whether a sample lies further out than the largest bound and the largest uncertainty together can explain. */
-const contradictsBound = ({ offset, bound, uncertainty }: ClockReport): boolean =>
+const hasOutlier = ({ offset, bound, uncertainty }: ClockReport): boolean =>
   offset !== null && (offset.highest > bound + uncertainty || offset.lowest < -(bound + uncertainty));
 
 function clocks({ report, words }: Shown): readonly Block[] {
@@ -186,8 +186,8 @@ function clocks({ report, words }: Shown): readonly Block[] {
     },
     paragraph(words.samplesText),
     ...content.clocks
-      .filter(contradictsBound)
-      .map(({ site, node }): Block => ({ kind: 'notice', text: words.beyondBound(`${site} / ${node}`) })),
+      .filter(hasOutlier)
+      .map(({ site, node }) => paragraph(words.beyondBound(`${site} / ${node}`))),
     ...content.clocks.map(({ site, node, days }): Block => {
       const plot = {
         title: words.plotOfClock(`${site} / ${node}`),

@@ -70,7 +70,8 @@ const english = {
     'stated bound is the widest error that the clock claimed for itself, from many samples. A sample contradicts it only if it lies ' +
     'beyond the bound and its own uncertainty together.',
   beyondBound: (clock: string): string =>
-    `A sample of ${clock} lay beyond the stated bound and the uncertainty together. Please ask us about it.`,
+    `A sample of ${clock} lay beyond the stated bound and the uncertainty together. The samples include those taken while a clock ` +
+    'was starting or out of service, when it certifies nothing. A fault of a clock in service is announced to you as an incident.',
   uncertainty: 'Largest uncertainty of a sample [ms]',
   clock: 'Clock',
   comparisons: 'Samples',
@@ -221,7 +222,8 @@ const japanese: Words = {
     '保証限界は、多数の測定から求めた時計の誤差の上限（期間中の最大値）です。' +
     '測定値が保証限界と矛盾するのは、保証限界に測定の不確かさを加えた範囲を超えた場合だけです。',
   beyondBound: (clock) =>
-    `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。詳しくはお問い合わせください。`,
+    `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。` +
+    '測定値には、証明書を発行しない起動中や運用停止中のものも含まれます。運用中の時計に異常があった場合は、障害としてお知らせします。',
   uncertainty: '測定の不確かさ\n（最大）[ms]',
   clock: '時計',
   comparisons: '測定回数',
