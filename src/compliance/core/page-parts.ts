@@ -152,7 +152,9 @@ function stepsHtml(history: EntryHistory, language: Language): string {
   return history.steps
     .map((step) => {
       const { leaf, time, stage, signers, closing } = step;
-      const outcome = closing?.outcome ?? attempts.find((attempt) => attempt.step === step)?.outcome;
+      const attempt = attempts.find((one) => one.step === step);
+      const outcome = closing?.outcome ?? attempt?.outcome;
+      const isObserved = attempt !== undefined || signers.length === 0;
       const what =
         outcome === undefined
           ? escapeHtml((language === 'ja' && japaneseStages[stage]) || stage)
@@ -160,7 +162,7 @@ function stepsHtml(history: EntryHistory, language: Language): string {
       return [
         link(`records/${leaf}.json`, dateOf(time)),
         outcome === 'failed' ? `<b class="red">${what}</b>` : what,
-        basisHtml(signers.length === 0 ? 'observed' : signedBy(signers).basis, language, signers),
+        basisHtml(isObserved ? 'observed' : signedBy(signers).basis, language, signers),
         ...(closing === undefined ? [] : [`<small>${theirs(closing.reason)}</small>`]),
       ].join(' ');
     })
