@@ -1,6 +1,7 @@
 /**
  * `taactl recovery …`: the file with which a cluster continues after its majority was lost for good. An administrator orders it,
  * members' log keys sign it, each where the key is kept, and `taad recover` carries it out. No running node is needed.
+ * What follows once the node runs again is in ./commands/recovery.
  */
 
 import { fileKinds, readNamedFile, readNamedText } from '../../src/files/named-file.js';
@@ -8,6 +9,7 @@ import { writeNewFile } from '../../src/files/new-file.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { CborError } from '../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, type Recovery } from '../../src/verify/recovery.js';
+import { releaseCommand, reviewCommand } from './commands/recovery/commands.js';
 import { usageError } from './outcome.js';
 import { replaceFile } from './output.js';
 import { print, required, resolveFlags, type GlobalFlags, type Session } from './settings.js';
@@ -129,6 +131,6 @@ function tell(session: Session, flags: GlobalFlags, file: string): void {
 export const recoveryCommands = group(
   'recovery',
   'continuing after the majority was lost for good',
-  'order, sign, withdraw, show',
-  [order, sign, withdraw, show],
+  'order, sign, withdraw, show, review, release',
+  [order, sign, withdraw, show, reviewCommand, releaseCommand],
 );

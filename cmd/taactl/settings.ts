@@ -45,6 +45,8 @@ export interface GlobalFlags {
 
 /** What a process gives a command; tests give their own. */
 export interface Surroundings {
+  /** Absent: that of the process. */
+  readonly stdin?: NodeJS.ReadableStream;
   readonly stdout: Sink;
   readonly stderr: Sink;
   readonly environment: Readonly<Record<string, string | undefined>>;

@@ -6,10 +6,13 @@
  */
 
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
 import { builtinLeapTable } from '../time/leap-table.js';
 import { utcParts } from '../time/utc-label.js';
 import { bytesOf, hexOf } from '../base/bytes.js';
+import { orNull } from '../base/cbor-reader.js';
+import { sha256 } from '../base/crypto.js';
 import { opensslFiles } from '../verify/openssl-files.js';
 import { decodeReceipt } from '../verify/receipt.js';
 import type { VerifiedCertificate } from './core/events.js';
@@ -59,6 +62,7 @@ export class CertificateStore {
     const name = fileName(certificate.sequence);
     const file = join(this.directory, directoryName(certificate.device), yyyy, mm, name);
     try {
+      await this.#keepReplaced(file, certificate.receipt);
       // The receipt last: a certificate counts as stored once it is there, and is stored again, or fetched, if a crash came before.
       if (this.#opensslFiles) await writeForOpenssl(file.slice(0, -SUFFIX.length), certificate.receipt);
       await writeDurably(file, certificate.receipt);
@@ -68,6 +72,21 @@ export class CertificateStore {
       throw new Error(`${this.directory} cannot be written: ${why}`, { cause });
     }
     return file;
+  }
+
+  /**
+   * After a recovery under state machine version 5 or 6, a number can come again. The receipt that had it is then the only proof of an
+   * audit whose records are lost.
+   */
+  async #keepReplaced(file: string, receipt: Uint8Array): Promise<void> {
+    if (!existsSync(file)) return;
+    const earlier = await readFile(file);
+    const [was, is] = [earlier, receipt].map((bytes) =>
+      hexOf(sha256(orNull(() => decodeReceipt(bytes).certificate) ?? bytes)),
+    );
+    if (was === is) return;
+    const name = `${relative(this.directory, file).slice(0, -SUFFIX.length)}-${was?.slice(0, 16)}${SUFFIX}`;
+    await writeDurably(join(this.directory, '..', 'replaced', name), earlier);
   }
 
   /**

@@ -1,15 +1,17 @@
 /**
  * Two of three real nodes seem to be lost for good. The third goes on alone by an administrator's order that is signed with
  * members' keys. Two new nodes join, certificates are issued again, and all of them, old and new, verify from the genesis. Then
- * the lost nodes are found and started: they would be the old majority.
+ * the lost nodes are found and started: they would be the old majority. The state machine is at version 6, so the nodes enforce the hold.
  */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
+import { runTaactl } from '../../cmd/taactl/program.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../src/lab/taad-process.js';
@@ -20,7 +22,8 @@ import { BLOCKS_END, blockKey } from '../../src/store/log-outline.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import { commandLine } from './command-line.js';
+import { taactl } from '../taactl/run.js';
+import { commandLine, connection } from './command-line.js';
 import { newNode } from './new-node.js';
 import { until } from './until.js';
 
@@ -55,17 +58,26 @@ test.serial(
     const started: TaadProcess[] = [];
     const clients: TsaClient[] = [];
     const certificates: VerifiedCertificate[] = [];
-    const cluster = await LabCluster.start({ directory, policy: LAB_POLICY });
+    const cluster = await LabCluster.start({ directory, policy: LAB_POLICY, stateMachineVersion: 6 });
     const registered = await cluster.register('tsa');
+    const errors: string[] = [];
     const connected = (endpoints: ReturnType<LabCluster['clientEndpoints']>): void => {
       const store = mkdtempSync(file('store-'));
       const tsa = cluster.connectTsa(registered, { endpoints, store });
       tsa.on('certificate', (certificate) => certificates.push(certificate));
-      tsa.on('error', () => undefined);
+      tsa.on('error', ({ code }) => errors.push(code));
       clients.push(tsa);
     };
     const ports = new Map(cluster.ports);
     const admin = commandLine(cluster, { ports });
+    const answering = (answers: readonly string[], ...args: string[]) =>
+      taactl(
+        [...args, ...connection(cluster.files.administrator, ports)],
+        {},
+        undefined,
+        (program, surroundings) =>
+          runTaactl(program, { ...surroundings, stdin: Readable.from(answers.map((line) => `${line}\n`)) }),
+      );
     const [survivor, ...lost] = cluster.names as readonly [string, string, string];
     const configuration = cluster.files.configurations.get(survivor) as string;
     const keysOf = (name: string): string => join(directory, 'nodes', name, 'keys');
@@ -137,7 +149,8 @@ test.serial(
       t.regex(done.out, /goes on alone after entry/);
       t.regex(recover().err, /RECOVERY_DONE: .*start the node/);
 
-      await cluster.startNode(survivor);
+      // Alone it never becomes ready.
+      cluster.launch(survivor);
       for (const [name, site] of [
         ['nagoya', 'nagoya'],
         ['sapporo', 'sapporo'],
@@ -158,6 +171,20 @@ test.serial(
       });
       const before = certificates.length;
       connected([...ports].map(([node, { clients: port }]) => ({ node, address: `127.0.0.1:${port}` })));
+      await until('the hold', () => errors.includes('CLIENT_HELD'));
+      const guided = (...answers: string[]) => answering(answers, 'recovery', 'review', '--ask');
+      const broken = await guided('', '', 'no', 'no');
+      t.regex(broken.err, /the input ended before the last question; no device was released/);
+      t.regex((await guided('', '', 'yes')).err, /taactl key compromise .* no device was released/);
+      t.is(certificates.length, before);
+      const released = await guided('nobody', '', '', 'no', 'maybe', 'no', 'ｙｅｓ', 'all');
+      t.log(released.err, released.out);
+      t.regex(released.err, /nobody is not in the table[^]*type yes or no/);
+      t.deepEqual([released.code, released.out], [0, 'hold ended  tsa\n']);
+      t.regex(
+        (await admin('recovery', 'review')).out,
+        /held +0 of 1 devices\nincident +1, for all subscribers/,
+      );
       await until('a certificate of afterwards', () => certificates.length > before);
 
       const trust = trustOfGenesis(verifyGenesis(cluster.files.genesis, nodeVerifier).genesis);

@@ -47,6 +47,48 @@ test('a stop that only its node knows of was lifted when that node was silent fo
   t.is(cluster.acknowledged.at(-1), 71);
 });
 
+/** A TSA whose session ends while it obeys a stop, which no node names afterwards. */
+function stopVanishes(namesReleases: boolean, wasRecovered: boolean | null) {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, S);
+  Object.assign(cluster, { stop: null, namesReleases, wasRecovered });
+  cluster.node('n1').broadcast({ kind: 'goingAway', reason: 'SHUTTING_DOWN' });
+  run(cluster, 5n * S);
+  return { cluster, tsa };
+}
+
+test('a stop is reported in Hello, and ends when Welcome names it as released', (t) => {
+  t.is(stopVanishes(true, true).tsa.state, 'open');
+});
+
+test('at a node of an earlier release, a stop that Welcome omits ends only if no records were ever lost', (t) => {
+  t.is(stopVanishes(false, false).tsa.state, 'open');
+  t.is(stopVanishes(false, null).tsa.state, 'STOPPED');
+  const { cluster, tsa } = stopVanishes(false, true);
+  t.is(tsa.state, 'STOPPED');
+  cluster.order({ order: 40, reason: 'entered again' });
+  run(cluster, S);
+  cluster.release();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+});
+
+test('a lease from before a recovery ends when the TSA hears that it is held', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+  tsa.handle({
+    kind: 'linkLost',
+    link: 1,
+    failure: { code: 'CLIENT_HELD', message: 'held', retryable: false },
+  });
+  t.is(tsa.state, 'STOPPED');
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open', 'after the next Welcome and a new audit');
+});
+
 test('a stop order closes at once, is stored, then acknowledged; its release and a new pass open', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);

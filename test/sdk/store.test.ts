@@ -162,3 +162,21 @@ test('a store that cannot be written is told as an error, and leaves nothing hal
   if (process.getuid?.() !== 0) chmodSync(place, 0o700);
   t.deepEqual([...new CertificateStore(place + '/none').list()], []);
 });
+
+test('a receipt whose number comes again after a recovery is kept beside the certificates', async (t) => {
+  const place = directoryFor(t);
+  const store = new CertificateStore(place);
+  const lost = certificate(64, '2026-11-24T00:00:00Z');
+  await store.store(lost);
+  await store.store(lost);
+  t.deepEqual(readdirSync(place), ['certificates']);
+  const file = await store.store({ ...lost, receipt: Uint8Array.of(1, 2, 3) });
+  t.deepEqual([...readFileSync(file)], [1, 2, 3]);
+  const kept = readdirSync(join(place, 'replaced'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.receipt'),
+  );
+  t.deepEqual(
+    kept.map((name) => [...readFileSync(join(place, 'replaced', name))]),
+    [[...lost.receipt]],
+  );
+});

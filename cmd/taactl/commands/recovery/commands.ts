@@ -1,0 +1,141 @@
+/** `taactl recovery review` and `release`: from a recovered cluster that holds every device back to service. */
+
+import { theDevice } from '../../devices.js';
+import { command, flag, optional, reason, withDryRun } from '../../options.js';
+import { rehearse } from '../../orders.js';
+import { exitCodes, usageError } from '../../outcome.js';
+import {
+  print,
+  required,
+  resolveFlags,
+  withConnection,
+  type Connected,
+  type GlobalFlags,
+  type Session,
+} from '../../settings.js';
+import { readGenesisFile } from '../../trust.js';
+import type { Findings, KeptReceipts } from './findings.js';
+import type { Plan } from './release.js';
+
+const receipts = {
+  type: 'string',
+  array: true,
+  describe: 'receipts that TSAs have kept, or directories with them; those that the log has lost are shown',
+} as const;
+
+function keptReceipts(
+  flags: GlobalFlags & { readonly receipts?: readonly string[] | undefined },
+  session: Session,
+): KeptReceipts | null {
+  if (flags.receipts === undefined) return null;
+  const { genesis } = readGenesisFile(
+    required(resolveFlags(flags, session), 'genesis', 'receipts are verified by it'),
+  );
+  return { paths: flags.receipts, genesis };
+}
+
+async function release(
+  flags: GlobalFlags,
+  session: Session,
+  connected: Connected,
+  findings: Findings,
+  plan: Plan,
+): Promise<void> {
+  const { carryOut, openMissingIncident, releasedText } = await import('./release.js');
+  const { documentMaker } = await import('../../entry-options.js');
+  await openMissingIncident(connected, findings, await documentMaker(flags, session));
+  const result = await carryOut(connected, session, plan);
+  const isHeld = (name: string): boolean => findings.devices.some((one) => one.name === name && one.isHeld);
+  if (result.waiting.length === 0 && result.skipped.some(({ name }) => isHeld(name)))
+    session.exitCode = exitCodes.notFullyChecked;
+  print(session, flags, { ...result, skipped: result.skipped.map((one) => ({ ...one })) }, () =>
+    releasedText(result),
+  );
+}
+
+export const reviewCommand = command(
+  'review',
+  'after a recovery: show what can be found out about the lost records; in a terminal, go on to confirm people and keys and to release devices',
+  (sub) =>
+    sub.option('receipts', receipts).option('ask', {
+      type: 'boolean',
+      describe:
+        'ask the questions also without a terminal; --no-ask only shows the findings and the commands',
+    }),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { findingsOf } = await import('./findings.js');
+      const kept = keptReceipts(flags, session);
+      const look = (): Promise<Findings> => findingsOf(connected.connection, kept);
+      const findings = await look();
+      const isAdmin = connected.credentials.identity.role === 'admin';
+      const isOpen = findings.devices.some(({ isHeld, lostStop }) => isHeld || lostStop !== null);
+      const isTerminal =
+        session.stdout.isTTY === true && process.stdin.isTTY && !['json', 'yaml'].includes(flags.output);
+      if (flags.ask ?? (isTerminal && isAdmin && isOpen)) {
+        const { Guide } = await import('./guide.js');
+        await release(
+          flags,
+          session,
+          connected,
+          findings,
+          await new Guide(connected, session, look).lead(findings),
+        );
+        return;
+      }
+      const { findingsJson, reviewText } = await import('./text.js');
+      print(session, flags, findingsJson(findings), () => reviewText(findings));
+    }),
+);
+
+export const releaseCommand = command(
+  'release [devices..]',
+  'end the hold that a recovery put on devices; a device that is stopped stays stopped',
+  (sub) =>
+    withDryRun(sub)
+      .positional('devices', { type: 'string', array: true, describe: 'names or ids of the devices' })
+      .option(
+        'list',
+        optional('file with whole names or ids: one on each line, or CSV with a column "device"'),
+      )
+      .option('all', flag('all held devices, except those that are known to have been restricted'))
+      .option('confirm', optional('the code that taactl recovery review prints under the people and keys'))
+      .option('receipts', receipts)
+      .option('reason', reason),
+  (flags, session) => {
+    const { devices = [], list, all } = flags;
+    if (all === (devices.length > 0 || list !== undefined))
+      throw usageError('name the devices, give --list FILE, or give --all');
+    if (flags.confirm === undefined)
+      throw usageError(
+        'people and keys must be confirmed first: run taactl recovery review, and give its code as --confirm',
+      );
+    const given = flags.confirm
+      .normalize('NFKC')
+      .toLowerCase()
+      .replace(/[^0-9a-z]/g, '');
+    return withConnection(flags, session, async (connected) => {
+      const { findingsOf } = await import('./findings.js');
+      const { listedIn, planOf } = await import('./release.js');
+      const findings = await findingsOf(connected.connection, keptReceipts(flags, session));
+      if (given !== findings.confirmation.replace('-', ''))
+        throw usageError(
+          '--confirm is not the code of the people and keys as they are now; run taactl recovery review again',
+        );
+      const named = [
+        ...devices.map((name) => theDevice(findings.devices, name)),
+        ...(list === undefined ? [] : listedIn(list, findings)),
+      ];
+      const plan = planOf(findings, all ? null : named, flags.reason);
+      const says = plan.skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const);
+      if (flags.dryRun === true)
+        await rehearse(
+          flags,
+          session,
+          connected,
+          plan.orders.map((order, i) => ({ order, says: i === 0 ? says : [] })),
+        );
+      else await release(flags, session, connected, findings, plan);
+    });
+  },
+);

@@ -1,0 +1,163 @@
+/** The questions that lead a person from the findings to the release of the devices. An input that ends, ends them without a release. */
+
+import { createInterface } from 'node:readline';
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { namesIn } from '../../../../src/files/device-list.js';
+import { signAndSubmit } from '../../../../src/operator/ordering.js';
+import { theDevice } from '../../devices.js';
+import { CliError, exitCodes, usageError } from '../../outcome.js';
+import type { Connected, Session } from '../../settings.js';
+import { printable } from '../../table.js';
+import { waitingIn } from '../../waiting.js';
+import type { DeviceFindings, Findings } from './findings.js';
+import { listedIn, planOf, type Plan } from './release.js';
+import { devicesText, lostPeriod, peopleText, reasonToStopAgain, summaryText } from './text.js';
+
+const AGAIN = 'entered again after the recovery';
+
+const notConfirmed = (what: string): CliError =>
+  new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', `${what}; no device was released`);
+
+export class Guide {
+  readonly #connected: Connected;
+  readonly #session: Session;
+  readonly #look: () => Promise<Findings>;
+  readonly #lines;
+  readonly #answers: AsyncIterator<string, undefined>;
+
+  /** @param look asks the cluster again */
+  constructor(connected: Connected, session: Session, look: () => Promise<Findings>) {
+    this.#connected = connected;
+    this.#session = session;
+    this.#look = look;
+    this.#lines = createInterface({ input: session.stdin ?? process.stdin, terminal: false });
+    this.#answers = this.#lines[Symbol.asyncIterator]();
+  }
+
+  /** @returns the releases that the person wants @throws CliError if the person does not confirm */
+  async lead(findings: Findings): Promise<Plan> {
+    try {
+      this.#say(
+        `${summaryText(findings)}\nWhatever was stopped, suspended, reported or rejected ${lostPeriod(findings)} is lost.\nAsk your colleagues and the subscribers before you answer.\n`,
+      );
+      await this.#people(findings);
+      await this.#stops(findings);
+      const now = await this.#look();
+      await this.#confirm(now);
+      const named = await this.#chosen(now);
+      if ((await this.#look()).confirmation !== now.confirmation)
+        throw notConfirmed('people or keys have changed meanwhile; run this command again');
+      return planOf(now, named, 'staff, keys and stops were checked');
+    } finally {
+      this.#lines.close();
+    }
+  }
+
+  async #people(findings: Findings): Promise<void> {
+    this.#say(`\nStep 1 of 4: people\n${peopleText(findings)}`);
+    const names = await this.#ask(
+      'Who of them was suspended in that time? Type the names, or nothing:',
+      (answer) =>
+        namesIn(answer).map((name) => {
+          if (findings.people.some((person) => person.name === name)) return name;
+          throw usageError(`${name} is not in the table`);
+        }),
+    );
+    for (const name of new Set(names))
+      await this.#order({ command: 'suspendPerson', name, reason: AGAIN }, `${name} is suspended`);
+  }
+
+  async #stops(findings: Findings): Promise<void> {
+    this.#say(`\nStep 2 of 4: stops\n${devicesText(findings)}`);
+    const stopped = new Set(findings.devices.filter(({ stop }) => stop !== null));
+    const stop = async (one: DeviceFindings, reason: string): Promise<void> => {
+      if (stopped.has(one)) return;
+      stopped.add(one);
+      await this.#order({ command: 'stopClient', device: one.device, reason }, `${one.name} is stopped`);
+    };
+    for (const one of findings.devices.filter(({ lostStop }) => lostStop !== null))
+      if (
+        await this.#agrees(
+          `${one.name} obeys a lost stop. Enter it again? It works only after that stop is released.`,
+        )
+      )
+        await stop(one, reasonToStopAgain(one));
+    const others = await this.#ask(
+      'Which other devices were stopped in that time? Type the names, or nothing:',
+      (answer) => devicesIn(answer, findings),
+    );
+    for (const one of others) await stop(one, AGAIN);
+  }
+
+  async #confirm(findings: Findings): Promise<void> {
+    this.#say(`\nStep 3 of 4: keys\n${peopleText(findings)}\n${devicesText(findings)}`);
+    const question =
+      'Was a key suspended or reported as stolen in that time: one of these, of a time-stamping unit, or of a node?';
+    if (await this.#agrees(question))
+      throw notConfirmed(
+        'enter it again with taactl key compromise KEY --since TIME or taactl client suspend-key, then run this command again',
+      );
+    if (await this.#agrees('Was the service suspended or terminated for anybody in that time?'))
+      throw notConfirmed(
+        'enter it again with taactl service suspend or terminate, then run this command again',
+      );
+    if (!(await this.#agrees('Do you confirm that all these people and keys may work?')))
+      throw notConfirmed('people and keys were not confirmed');
+  }
+
+  /** Null: all. */
+  #chosen(findings: Findings): Promise<readonly DeviceFindings[] | null> {
+    this.#say('\nStep 4 of 4: release\nA device that is stopped stays stopped.\n');
+    return this.#ask(
+      'Which devices are released? Type the names, "all", "list FILE", or nothing:',
+      (answer) => {
+        const [, file] = /^list\s+["']?(.+?)["']?$/i.exec(answer) ?? [];
+        if (file !== undefined) return listedIn(file, findings);
+        return namesIn(answer).join() === 'all' ? null : devicesIn(answer, findings);
+      },
+    );
+  }
+
+  #agrees(question: string): Promise<boolean> {
+    return this.#ask(`${question} (yes/no)`, (answer) => {
+      const word = namesIn(answer).join();
+      if (['yes', 'y', 'はい'].includes(word)) return true;
+      if (['no', 'n', 'いいえ'].includes(word)) return false;
+      throw usageError('type yes or no');
+    });
+  }
+
+  /** Asks until `read` takes the answer. */
+  async #ask<T>(question: string, read: (answer: string) => T): Promise<T> {
+    for (;;) {
+      this.#say(`${question} `);
+      const { value: answer } = await this.#answers.next();
+      if (answer === undefined) throw notConfirmed('the input ended before the last question');
+      try {
+        return read(answer.trim());
+      } catch (error) {
+        if (!(error instanceof CliError)) throw error;
+        this.#say(`${printable(error.message)}\n`);
+      }
+    }
+  }
+
+  async #order(order: Order, done: string): Promise<void> {
+    const { connection, credentials } = this.#connected;
+    const committed = await signAndSubmit(connection, credentials.person, order);
+    if (waitingIn(committed, this.#session) !== null)
+      throw new CliError(
+        exitCodes.waiting,
+        'NOT_CONFIRMED',
+        `${order.command} waits for approval (taactl approval show ${committed.leaf}); run this command again afterwards`,
+      );
+    this.#say(`${done}.\n`);
+  }
+
+  #say(text: string): void {
+    this.#session.stderr.write(text);
+  }
+}
+
+const devicesIn = (answer: string, { devices }: Findings): DeviceFindings[] =>
+  namesIn(answer).map((name) => theDevice(devices, name));

@@ -1,0 +1,153 @@
+/** Which devices a person means to release, and the orders that do it under each version of the state machine. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { activeStaff, MAX_RELEASED } from '../../../../src/authority/orders/release-held.js';
+import { HOLD_REASON } from '../../../../src/authority/recovery/hold.js';
+import { readDeviceList } from '../../../../src/files/device-list.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import { TableError } from '../../../../src/files/written-table.js';
+import type { Document } from '../../../../src/operator/documents.js';
+import { signAndSubmit } from '../../../../src/operator/ordering.js';
+import { EVERYBODY } from '../../../../src/register/entry.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { sendAll, textsDocument } from '../../entry-options.js';
+import { CliError, exitCodes, usageError } from '../../outcome.js';
+import type { Connected, Session } from '../../settings.js';
+import { renderFields } from '../../table.js';
+import { readFileOf } from '../../trust.js';
+import { waitingIn } from '../../waiting.js';
+import type { DeviceFindings, Findings } from './findings.js';
+import { lostPeriod, reasonToStopAgain } from './text.js';
+
+export interface Plan {
+  readonly released: readonly DeviceFindings[];
+  readonly skipped: readonly { readonly name: string; readonly why: string }[];
+  readonly orders: readonly Order[];
+}
+
+export interface Released {
+  /** Names of the devices whose hold has ended. */
+  readonly released: readonly string[];
+  /** Leaves of the proposals that wait for approval. */
+  readonly waiting: readonly string[];
+  readonly skipped: Plan['skipped'];
+}
+
+/** @throws CliError usage */
+export function listedIn(file: string, { devices }: Findings): readonly DeviceFindings[] {
+  // Ids last, so that nobody's name stands for another device.
+  const byName = new Map(devices.flatMap((one) => [[one.name, one] as const, [one.identity, one] as const]));
+  for (const one of devices) byName.set(one.device, one);
+  try {
+    return readDeviceList(readFileOf('--list', file, fileKinds.configuration), (name) => byName.get(name));
+  } catch (cause) {
+    if (!(cause instanceof TableError)) throw cause;
+    throw usageError(`${file}, line ${cause.line}: ${cause.message}. Nothing was released`, { cause });
+  }
+}
+
+/** @param named the devices that the person named one by one; null: all */
+export function planOf(findings: Findings, named: readonly DeviceFindings[] | null, reason: string): Plan {
+  const meant = [...new Set(named ?? findings.devices.filter(({ isHeld }) => isHeld))];
+  const judged = meant.map((one) => ({ one, why: obstacleOf(one, findings, named !== null) }));
+  const released = judged.flatMap(({ one, why }) => (why === null ? [one] : []));
+  const skipped = judged.flatMap(({ one, why }) => (why === null ? [] : [{ name: one.name, why }]));
+  return {
+    released,
+    skipped,
+    orders:
+      findings.recovery.firstAudit === null
+        ? stopsAndReleases(released, reason)
+        : holdReleases(findings, released, reason),
+  };
+}
+
+function obstacleOf(one: DeviceFindings, { recovery }: Findings, isNamed: boolean): string | null {
+  if (!one.isHeld) return 'it is not held';
+  if (one.waitingRelease !== null)
+    return `its release waits for approval: taactl approval show ${one.waitingRelease}`;
+  if (one.lostStop !== null)
+    return `it obeys a lost stop; enter that first: taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`;
+  if (one.stop !== null && recovery.firstAudit === null)
+    return 'it is stopped; taactl client release ends the stop and the hold together';
+  if (!isNamed && (one.lostAudits?.restrictions ?? 0) > 0)
+    return 'a lost receipt shows that it was restricted; find out why, then release it by its name';
+  return null;
+}
+
+function holdReleases(
+  { recovery, people }: Findings,
+  released: readonly DeviceFindings[],
+  reason: string,
+): Order[] {
+  return Array.from({ length: Math.ceil(released.length / MAX_RELEASED) }, (_, i) => ({
+    command: 'releaseHeld',
+    recoveredAt: recovery.at,
+    devices: released.slice(i * MAX_RELEASED, (i + 1) * MAX_RELEASED).map(({ device }) => device),
+    staff: activeStaff(people),
+    reason,
+  }));
+}
+
+/** Before version 7 the only signed permission for a device is the release from a stop. The pair also shows verifiers the break. */
+const stopsAndReleases = (released: readonly DeviceFindings[], reason: string): Order[] =>
+  released.flatMap(({ device, hasHoldStop }) => [
+    ...(hasHoldStop ? [] : [{ command: 'stopClient', device, reason: HOLD_REASON } as const]),
+    { command: 'releaseClient', device, reason } as const,
+  ]);
+
+/** Under version 6 a recovery opens no incident by itself. */
+export async function openMissingIncident(
+  connected: Connected,
+  findings: Findings,
+  make: (bytes: Uint8Array) => Document,
+): Promise<void> {
+  if (findings.incident !== null || findings.version < 6) return;
+  const texts = textsDocument(
+    { title: `Records ${lostPeriod(findings)} were lost`, people: '', note: '', files: [] },
+    make,
+  );
+  const { person } = connected.credentials;
+  const fields = {
+    subscribers: [EVERYBODY],
+    since: findings.recovery.lostFrom,
+    responsible: person.name,
+    texts: texts.hash,
+  };
+  await sendAll(connected, [texts]);
+  await signAndSubmit(connected.connection, person, {
+    command: 'openEntry',
+    entries: [{ kind: 'incident', fields }],
+  });
+}
+
+export async function carryOut(
+  { connection, credentials }: Connected,
+  session: Session,
+  { released, skipped, orders }: Plan,
+): Promise<Released> {
+  const [done, waiting] = [new Set<string>(), [] as string[]];
+  for (const order of orders) {
+    const committed = await signAndSubmit(connection, credentials.person, order).catch((cause: unknown) => {
+      if (!(cause instanceof RpcError) || !cause.detail.startsWith('TOO_MANY_WAITING')) throw cause;
+      const message =
+        'as many releases wait for approval as one person may propose; have them approved (taactl approval list), then repeat this command for the rest';
+      throw new CliError(exitCodes.waiting, 'TOO_MANY_WAITING', message, { cause });
+    });
+    if (waitingIn(committed, session) !== null) waiting.push(String(committed.leaf));
+    else if (order.command === 'releaseClient') done.add(order.device);
+    else if (order.command === 'releaseHeld') for (const device of order.devices) done.add(device);
+  }
+  return {
+    released: released.filter(({ device }) => done.has(device)).map(({ name }) => name),
+    waiting,
+    skipped,
+  };
+}
+
+export const releasedText = ({ released, waiting, skipped }: Released): string =>
+  renderFields([
+    ['hold ended', released.join(', ') || 'for no device'],
+    ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
+    ...skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const),
+  ]);

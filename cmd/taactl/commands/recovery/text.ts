@@ -1,0 +1,141 @@
+/** The findings about a recovery, for people and as JSON. */
+
+import { fingerprintOf } from '../../answers.js';
+import { utc } from '../../durations.js';
+import type { Json } from '../../output.js';
+import { renderFields, renderTable } from '../../table.js';
+import type { DeviceFindings, Findings } from './findings.js';
+
+/** As `taactl key compromise` takes it. */
+const short = (fingerprint: string): string => fingerprint.slice(0, 16);
+
+export const lostPeriod = ({ recovery }: Findings): string =>
+  `from ${utc(recovery.lostFrom)} until ${utc(recovery.at)}`;
+
+/** Made of nothing that the device said: it is printed as part of a command. */
+export const reasonToStopAgain = ({ lostStop }: DeviceFindings): string =>
+  `lost stop order ${lostStop?.order ?? ''}, entered again after the recovery`;
+
+export function findingsJson({ recovery, people, devices, ...rest }: Findings): Json {
+  return {
+    ...rest,
+    recovery: { ...recovery, lostFrom: utc(recovery.lostFrom), at: utc(recovery.at) },
+    people: people.map(({ name, role, spki }) => ({ name, role, keySha256: fingerprintOf(spki) })),
+    devices: devices.map(
+      ({ device, name, keys, isHeld, stop, report, lostStop, lostAudits, waitingRelease }) => ({
+        ...{ device, name, keys, held: isHeld, stop, report, lostStop, waitingRelease },
+        lostAudits: lostAudits && { ...lostAudits, lastAt: utc(lostAudits.lastAt) },
+      }),
+    ),
+  };
+}
+
+export function summaryText(findings: Findings): string {
+  const { recovery, incident, devices, version } = findings;
+  const noIncident =
+    version < 6
+      ? 'none: version 5 has no register and sends no notices, so tell the subscribers yourself'
+      : 'none yet; it is opened with the first release';
+  return renderFields([
+    ['recovery', `${recovery.survivor} went on alone, leaf ${recovery.leaf}`],
+    ['records lost', lostPeriod(findings)],
+    ['held', `${devices.filter(({ isHeld }) => isHeld).length} of ${devices.length} devices`],
+    ['incident', incident === null ? noIncident : `${incident}, for all subscribers`],
+    [
+      'audit numbers',
+      recovery.firstAudit === null
+        ? 'may repeat those of the lost records, because the state machine was older than version 7'
+        : `go on at ${recovery.firstAudit}`,
+    ],
+    ...warningsOf(findings).map((warning) => ['WARNING', warning] as const),
+  ]);
+}
+
+function warningsOf({ needsSecondMember, earlierPrograms, silentNodes, unknownDevices }: Findings): string[] {
+  const about = (names: readonly string[], sentence: string): string[] =>
+    names.length === 0 ? [] : [`${names.join(', ')}: ${sentence}`];
+  return [
+    ...(needsSecondMember
+      ? ['no certificate is issued until you add a second member (taactl node add)']
+      : []),
+    ...about(
+      earlierPrograms,
+      'an earlier program runs there, which serves held devices; upgrade it, or keep the TSAs away from it',
+    ),
+    ...about(silentNodes, 'no answer, so stops that were reported only there are not shown'),
+    ...about(unknownDevices, 'named by a lost receipt, but its registration is lost; register it again'),
+  ];
+}
+
+export const peopleText = ({ people }: Findings): string =>
+  renderTable(
+    [
+      { title: 'person', value: ({ name }) => name },
+      { title: 'role', value: ({ role }) => role },
+      { title: 'key (SHA-256)', value: ({ spki }) => short(fingerprintOf(spki)) },
+    ],
+    people,
+  );
+
+function stateOf({ isHeld, stop, waitingRelease }: DeviceFindings): string {
+  if (isHeld && waitingRelease !== null) return `held, release ${waitingRelease} waits`;
+  if (stop !== null) return isHeld ? 'held, stopped' : 'stopped';
+  return isHeld ? 'held' : 'released';
+}
+
+const reports: Readonly<Record<DeviceFindings['report'], string>> = {
+  notHeard: 'has not connected yet',
+  cannotReport: 'its SDK cannot report stops: ask the TSA',
+  noLostStop: 'reports no lost stop',
+  lostStop: 'OBEYS A LOST STOP',
+};
+
+function foundOf({ report, lostStop, lostAudits }: DeviceFindings): string {
+  const found = [
+    lostStop === null ? reports[report] : `${reports[report]} (order ${lostStop.order}: ${lostStop.reason})`,
+  ];
+  if (lostAudits === null) return found.join();
+  const { count, first, last, lastAt, restrictions } = lostAudits;
+  found.push(
+    count === 1
+      ? `lost receipt of audit ${last} at ${utc(lastAt)}`
+      : `${count} lost receipts, audits ${first} to ${last}, the last at ${utc(lastAt)}`,
+  );
+  if (restrictions > 0) found.push(`LOST STOPS, RELEASES OR REFUSED KEYS: ${restrictions}`);
+  return found.join('; ');
+}
+
+export const devicesText = ({ devices }: Findings): string =>
+  renderTable(
+    [
+      { title: 'device', value: ({ name }) => name },
+      { title: 'state', value: stateOf },
+      { title: 'keys (SHA-256)', value: ({ keys }) => keys.map(short).join(' ') || 'none' },
+      { title: 'found out', value: foundOf },
+    ],
+    devices,
+  );
+
+/** For somebody who is not asked in a terminal. */
+export function stepsText(findings: Findings): string {
+  const { devices, confirmation } = findings;
+  const stops = devices
+    .filter(({ lostStop }) => lostStop !== null)
+    .map((one) => `     taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`);
+  const release = [
+    'Release the devices, by name, with --list FILE or with --all. The code confirms the people and keys above:',
+    `     taactl recovery release --all --confirm ${confirmation} --reason 'staff, keys and stops were checked'`,
+  ];
+  const steps = [
+    ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report:', ...stops]]),
+    [
+      'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
+      '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',
+    ],
+    ...(devices.some(({ isHeld }) => isHeld) ? [release] : []),
+  ];
+  return steps.map((lines, i) => `${i + 1}. ${lines.join('\n')}\n`).join('');
+}
+
+export const reviewText = (findings: Findings): string =>
+  [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings)).join('\n');

@@ -1,0 +1,73 @@
+/**
+ * A list of devices as people write it: a name on each line, several on one line, or a spreadsheet with a column of names. Only whole
+ * names and ids count, because a list that permits something must not mean more than it says.
+ */
+
+import { readTable, TableError, type TableRow } from './written-table.js';
+
+/** Titles of the column that holds the devices. */
+const TITLES =
+  /^(?:(?:device|client|tsa)s?(?: ?(?:name|id))?|name|id|identity|(?:機器|装置|デバイス|tsa)(?:名|id)?|名前|名称)$/;
+/** A cell that says that its row is not meant. */
+const DENIAL = /^(?:no|n|false|ng|x|×|✕|✗|否|不可|いいえ|保留|停止|hold|held|stop|stopped)$/;
+/** Bullets and numbers in front of an item. */
+const MARKER = /^(?:[-*•・●○□■]\s*|\(?\d+[.)]\s+|\(\d+\))/;
+
+const normalised = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+
+/** Word processors and Japanese input methods replace the hyphen. */
+const withHyphens = (name: string): string => name.replace(/[\p{Pd}−ー]/gu, '-');
+
+/** The names in a text that somebody typed. */
+export const namesIn = (text: string): string[] =>
+  normalised(text.replace(/[#＃].*/, ''))
+    .replace(MARKER, '')
+    .split(/[\s,;、]+/)
+    .filter((name) => name !== '')
+    .map(withHyphens);
+
+/**
+ * @param find the device with this whole name or id
+ * @returns each device once, in the order of the list
+ * @throws TableError for anything in it that is no device, and for an empty list
+ */
+export function readDeviceList<Device>(
+  bytes: Uint8Array,
+  find: (name: string) => Device | undefined,
+): Device[] {
+  const isTitle = (cell: string): boolean =>
+    TITLES.test(normalised(cell)) && find(normalised(cell)) === undefined;
+  const rows = withoutComments(readTable(bytes, (cells) => cells.some(isTitle)));
+  const header = rows.findIndex(({ cells }) => cells.some(isTitle));
+  const column = rows[header]?.cells.findIndex(isTitle);
+  const above = rows.slice(0, Math.max(0, header)).find(({ cells }) => cells.flatMap(namesIn).some(find));
+  if (above !== undefined)
+    throw new TableError(above.line, 'a device stands above the titles of the columns; move it below them');
+  const devices = rows.slice(header + 1).flatMap(({ line, cells }) => {
+    const text = column === undefined ? cells.join(',') : (cells[column] ?? '');
+    const denial =
+      column === undefined
+        ? undefined
+        : cells.find((cell, i) => i !== column && DENIAL.test(normalised(cell)));
+    if (denial !== undefined)
+      throw new TableError(
+        line,
+        `the row says "${denial}", but every row of the list counts; delete the rows that are not meant`,
+      );
+    return namesIn(text).map((name) => {
+      const device = find(name);
+      if (device !== undefined) return device;
+      throw new TableError(
+        line,
+        `there is no device "${name}"; write whole names or ids, and give a table a column with the title "device"`,
+      );
+    });
+  });
+  if (devices.length === 0) throw new TableError(1, 'the list names no device');
+  return [...new Set(devices)];
+}
+
+const withoutComments = (rows: readonly TableRow[]): readonly TableRow[] =>
+  rows.filter(
+    ({ cells: [first = '', ...rest] }) => !/^[#＃]/.test(first) || (first.length === 1 && rest.length > 0),
+  );
