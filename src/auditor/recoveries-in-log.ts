@@ -19,17 +19,17 @@ type Field = CborValue | undefined;
 export class RecoveriesInLog {
   readonly #createdAt: bigint;
   #version: number;
-  /** `entry` is the index of the log entry that made the record. */
-  readonly #recoveries: { readonly leaf: LeafIndex; readonly entry: Field; readonly firstAudit: number }[] =
-    [];
+  readonly #recoveries: { readonly leaf: LeafIndex; readonly firstAudit: number }[] = [];
   readonly #devices = new Set<Field>();
   readonly #held = new Set<Field>();
   /** By device: whether the stop that stands is that of a hold. */
   readonly #stops = new Map<Field, boolean>();
   /** The devices whose hold the last order ended, and its log entry. */
   #released: { readonly entry: Field; readonly devices: ReadonlySet<Field> } | null = null;
-  /** The records of the newest recovery may still be incomplete. */
-  #isHolding = false;
+  /** The log entry that holds devices, while its records may still be incomplete. */
+  #holding: Field = undefined;
+  /** No hold has been released since the newest recovery, so new devices are held as well. */
+  #isUnconfirmed = false;
 
   constructor({ createdAt, stateMachineVersion = 1 }: Genesis) {
     this.#createdAt = createdAt;
@@ -55,10 +55,14 @@ export class RecoveriesInLog {
         return null;
       case 'registration':
         this.#devices.add(device);
+        if (this.#isUnconfirmed) this.#hold([device], record);
         return null;
       case 'deregistration':
-        for (const known of [this.#devices, this.#held, this.#stops]) known.delete(device);
-        return null;
+        this.#devices.delete(device);
+        this.#stops.delete(device);
+        return this.#held.delete(device)
+          ? 'a device was deregistered while it was held after a recovery'
+          : null;
       case 'recovery':
         return this.#version < 7 ? null : this.#recovery(leaf, record);
       case 'holdRelease':
@@ -79,18 +83,23 @@ export class RecoveriesInLog {
     if (at === null || typeof firstAudit !== 'number')
       return 'the recovery does not say how audits are numbered after it';
     const before = this.#recoveries.at(-1)?.firstAudit ?? 0;
-    this.#recoveries.push({ leaf, entry: record.get('index'), firstAudit });
-    for (const device of this.#devices) this.#held.add(device);
-    this.#isHolding = true;
+    this.#recoveries.push({ leaf, firstAudit });
+    this.#hold(this.#devices, record);
+    this.#isUnconfirmed = true;
     const isAllowed =
       firstAudit >= before && firstAudit <= Math.max(before, firstAuditAt(at - this.#createdAt));
     return isAllowed ? null : 'the numbers of audits do not jump as the time of the recovery says';
   }
 
-  /** Asked at the first record after the entry of a recovery. */
+  #hold(devices: Iterable<Field>, record: CborMap): void {
+    for (const device of devices) this.#held.add(device);
+    this.#holding = record.get('index');
+  }
+
+  /** Asked at the first record after the entry that held devices. */
   #faultOfHolding(record: CborMap): string | null {
-    if (!this.#isHolding || record.get('index') === this.#recoveries.at(-1)?.entry) return null;
-    this.#isHolding = false;
+    if (this.#holding === undefined || record.get('index') === this.#holding) return null;
+    this.#holding = undefined;
     const isComplete = [...this.#held].every((device) => this.#stops.has(device));
     return isComplete ? null : 'the recovery before this record did not stop every device';
   }
@@ -100,6 +109,7 @@ export class RecoveriesInLog {
     if (!Array.isArray(devices)) return 'the release of a hold names no devices';
     const named = new Set<Field>(devices);
     for (const device of named) this.#held.delete(device);
+    this.#isUnconfirmed = false;
     this.#released = { entry: record.get('index'), devices: named };
     return null;
   }
@@ -110,7 +120,7 @@ export class RecoveriesInLog {
     const isHold = record.has('recovery');
     this.#stops.set(device, isHold);
     const newest = this.#recoveries.at(-1);
-    const isDue = newest?.leaf === record.get('recovery') && newest?.entry === record.get('index');
+    const isDue = newest?.leaf === record.get('recovery') && this.#holding === record.get('index');
     return !isHold || isDue ? null : 'a device was held without a recovery';
   }
 

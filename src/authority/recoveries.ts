@@ -90,14 +90,16 @@ function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: Turn, at:
   };
 }
 
-function restrictAfter(turn: Turn, recovery: Omit<Recovery, 'incident'>): void {
+function restrictAfter(turn: Turn, recovery: Omit<Recovery, 'incident' | 'isConfirmed'>): void {
   const { leaf, lostFrom: since, at: until } = recovery;
   // Somebody may have rejected them in the lost records.
   endAllWaiting(turn, 'RECOVERY');
   holdAll(turn, recovery);
   const incident = openIncident(turn, { cause: 'recovery', leaf, subscribers: [EVERYBODY] });
-  turn.state.recoveries = [...turn.state.recoveries, { ...recovery, incident }];
+  turn.state.recoveries = [...turn.state.recoveries, { ...recovery, incident, isConfirmed: false }];
   const facts = { incident: incident === null ? undefined : String(incident), since, until };
   tell(turn, { kind: 'recordsLost', leaf, subscribers: 'all', facts });
-  bearsOnReports(turn, leaf, { subscriber: '', from: since / NS_PER_S, to: until / NS_PER_S });
+  // Cluster time is zero until the first clock has synchronised, and no month is reported before that.
+  if (since > 0n)
+    bearsOnReports(turn, leaf, { subscriber: '', from: since / NS_PER_S, to: until / NS_PER_S });
 }

@@ -24,7 +24,7 @@ import {
   type DataDirectory,
 } from '../store/index.js';
 import { taiFromDate } from '../time/leap-table.js';
-import { NS_PER_S } from '../time/types.js';
+import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { CborError } from '../base/cbor.js';
 import { readCheckpoint } from '../verify/checkpoint.js';
@@ -84,6 +84,7 @@ export async function recoveryOutline(configFile: string): Promise<string> {
         lastIndex: rest.lastIndex,
         lastTerm: rest.lastTerm,
         logSize: rest.size,
+        printedAt: new Date().toISOString(),
         lost: current.members.map(({ id }) => id).filter((id) => id !== config.node),
         needs: { keys: current.quorum, sites: current.distinctSites },
         ...(previous == null
@@ -109,7 +110,8 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
     const made = recoveryEntries(rest, file, self, genesis, {
       nonce: new Uint8Array(randomBytes(16)),
-      now: taiFromDate(Date.now()),
+      // It cannot be earlier than its order, even if this host's clock is behind.
+      now: later(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
       verifier: nodeVerifier,
     });
     if (!made.ok) {
@@ -127,6 +129,8 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     );
   });
 }
+
+const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
 
 function readable(path: string, file: Uint8Array): Recovery {
   try {

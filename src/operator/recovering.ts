@@ -27,6 +27,9 @@ import {
 } from '../verify/recovery.js';
 import type { Person } from './ordering.js';
 
+/** By how much the survivor's clock may be ahead of the administrator's. */
+const CLOCK_TOLERANCE_MS = 300_000;
+
 /** The log key in a copy of a member's directory of keys. @throws KeyFileError, KeyProtectionError */
 export function logKeyIn(directory: string, passphraseFile: string | null): SynchronousSigner {
   const file = join(directory, 'log.key');
@@ -72,6 +75,13 @@ export function readOutline(file: string, text: string): RecoveryOutline {
   ) {
     throw new RecoveryInputError(
       `${file} is not what taad recover --config FILE prints; save its output and name that file`,
+    );
+  }
+  // The numbers of audits follow from the survivor's clock. If it is ahead, those of a later recovery could be lower.
+  const { printedAt } = values;
+  if (typeof printedAt === 'string' && Date.parse(printedAt) - Date.now() > CLOCK_TOLERANCE_MS) {
+    throw new RecoveryInputError(
+      `${file} was printed at ${printedAt}, which is in the future; set the clocks of the survivor and of this machine, and print it again`,
     );
   }
   const incarnation = new Uint8Array(Buffer.from(directory, 'hex'));

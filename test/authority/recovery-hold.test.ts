@@ -107,6 +107,33 @@ test('an interruption of the service that ends does not end a hold, and one that
   t.like(cluster.authority.device(b)?.stop, { reason: 'power' });
 });
 
+test('a registration gets round no hold: new devices are held until the first release, and held ones stay registered', (t) => {
+  const { cluster, b } = backedUp();
+  recover(cluster);
+  t.is(cluster.order('ada', { command: 'deregisterClient', device: b, reason: '' }).reason, 'DEVICE_HELD');
+  cluster.restart();
+  const early = cluster.device('c');
+  t.is(verdictOf(audit(cluster, early, 'c')), 'inconclusive');
+  t.true(cluster.order('ada', releaseOf(cluster, early)).accepted);
+  cluster.restart();
+  t.is(verdictOf(audit(cluster, cluster.device('d'), 'd')), 'pass');
+  const checks = new RecoveriesInLog(cluster.genesis);
+  const records = cluster.leaves.map((leaf) => decode(leaf) as CborMap);
+  t.deepEqual(
+    records.flatMap((record, i) => checks.inspect(i, record.get('type') as string, record) ?? []),
+    [],
+  );
+});
+
+test('a cluster that never knew the time can be recovered, and its state read again', (t) => {
+  const cluster = bornAt(7);
+  const at = taiNs(cluster.now);
+  const recovery = { kind: 'recovery', file: recoveryFile(cluster), at } as const;
+  cluster.now = 0n;
+  t.true(cluster.propose('n1', recovery).accepted);
+  t.notThrows(() => cluster.restart());
+});
+
 test('a release names its recovery and the staff that was confirmed', (t) => {
   const { cluster, a } = backedUp();
   t.is(cluster.order('ada', releaseOf(cluster, a)).reason, 'NOT_HELD');

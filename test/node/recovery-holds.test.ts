@@ -1,6 +1,7 @@
 /** Before version 7 a node derives from the log which devices a recovery holds. */
 
 import test from 'ava';
+import { LedgerError } from '../../src/audit/errors.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { Holds } from '../../src/node/recovery/holds.js';
 import { taiNs } from '../../src/time/types.js';
@@ -27,7 +28,9 @@ function recovered(version: number) {
         return cluster.leaves.length;
       },
       leaves: (from, count, done) =>
-        ledger.isComplete ? done(null, cluster.leaves.slice(from, from + count)) : done(new Error('missing')),
+        ledger.isComplete
+          ? done(null, cluster.leaves.slice(from, from + count))
+          : done(new LedgerError('missing', 'not fetched yet')),
     });
     holds.advance();
     return holds;

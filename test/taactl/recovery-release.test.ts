@@ -5,6 +5,7 @@ import type { DeviceFindings, Findings } from '../../cmd/taactl/commands/recover
 import { planOf } from '../../cmd/taactl/commands/recovery/release.js';
 import { reviewText } from '../../cmd/taactl/commands/recovery/text.js';
 import { statementOf } from '../../src/authority/orders/index.js';
+import { readOutline } from '../../src/operator/recovering.js';
 import { taiNs } from '../../src/time/types.js';
 import { MAX_STATEMENT } from '../../src/verify/orders.js';
 
@@ -64,6 +65,28 @@ test('the most devices that a cluster can have are released by orders that fit i
       statementOf({ cluster: 'taa.test', nonce: new Uint8Array(16), expires: at, order }).length <
         MAX_STATEMENT / 2,
     );
+});
+
+test('a lost stop behind an older one that stands does not keep the hold from ending, and is explained', (t) => {
+  const both = findings(7, [held('both', { stop: 'older', lostStop: { order: '7', reason: 'newer' } })]);
+  t.deepEqual(namesOf(planOf(both, null, 'checked').released), ['both']);
+  t.regex(reviewText(both), /both: it obeys a lost stop, and an older one stands/);
+});
+
+test('an outline from a survivor whose clock is ahead is refused', (t) => {
+  const outline = (printedAt: Date): string =>
+    JSON.stringify({
+      cluster: 'taa.test',
+      node: 'n1',
+      directory: 'ab'.repeat(16),
+      lastIndex: 1,
+      lastTerm: 1,
+      printedAt,
+    });
+  t.notThrows(() => readOutline('outline.yaml', outline(new Date(Date.now() - 86_400_000))));
+  t.throws(() => readOutline('outline.yaml', outline(new Date(Date.now() + 9 * 3_600_000))), {
+    message: /in the future/,
+  });
 });
 
 test('what a device reports is shown, but never becomes part of a printed command', (t) => {

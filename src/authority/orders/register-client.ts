@@ -5,6 +5,7 @@ import { orderFormat, orNull, spki, text } from '../../verify/order-fields.js';
 import { orderDomain } from '../../verify/orders.js';
 import type { Device } from '../model.js';
 import { encodeAuditPolicy } from '../policy.js';
+import { holdIfUnconfirmed } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { stopIfInterrupted } from '../service.js';
 import { MAX_DEVICES } from '../state.js';
@@ -67,7 +68,7 @@ export const registerClient = orderKind(
       state.devices.set(id, entry);
       state.identities.set(order.identity, id);
       turn.events.push({ kind: 'deviceChanged', device });
-      stopIfInterrupted(turn, entry);
+      if (!holdIfUnconfirmed(turn, entry)) stopIfInterrupted(turn, entry);
       return accept(leaf);
     },
   },

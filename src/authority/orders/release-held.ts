@@ -42,7 +42,8 @@ export const releaseHeld = orderKind(
     repeats: ({ recoveredAt, devices, staff, reason }) => ({ recoveredAt, devices, staff, reason }),
     obey: (turn, order, { record }) => {
       const { recoveries, devices, people } = turn.state;
-      if (recoveries.at(-1)?.at !== order.recoveredAt)
+      const recovery = recoveries.at(-1);
+      if (recovery?.at !== order.recoveredAt)
         return refuse('NOT_HELD', 'the order is not about the newest recovery; run taactl recovery review');
       if (activeStaff(people.known).join('\n') !== order.staff.join('\n')) return refuse('STAFF_CHANGED');
       const unknown = order.devices.find((id) => !devices.has(id));
@@ -54,6 +55,7 @@ export const releaseHeld = orderKind(
       });
       if (held.length === 0) return refuse('NOT_HELD');
       const leaf = record();
+      turn.state.recoveries = recoveries.with(-1, { ...recovery, isConfirmed: true });
       const released: string[] = [];
       for (const entry of held) if (endHold(turn, entry, leaf, order.reason)) released.push(entry.device.id);
       tellOfRelease(turn, leaf, released);

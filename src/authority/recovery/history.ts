@@ -22,6 +22,8 @@ export interface Recovery {
   readonly firstNotice: number;
   /** Its number in the register; null if the register was full. */
   readonly incident: number | null;
+  /** People have confirmed the staff, with the first release of a hold. Until then new devices are held as well. */
+  readonly isConfirmed: boolean;
 }
 
 /** A recovery under any version. */
@@ -81,4 +83,5 @@ const readRecovery = (reader: CborReader): Recovery => ({
   firstAudit: reader.uint('firstAudit'),
   firstNotice: reader.uint('firstNotice'),
   incident: leafOrNull(reader, 'incident'),
+  isConfirmed: reader.bool('isConfirmed'),
 });

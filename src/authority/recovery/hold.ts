@@ -9,6 +9,7 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { voidForStop } from '../audits.js';
 import type { Stop } from '../model.js';
+import type { RecordFields } from '../records.js';
 import { stopIfInterrupted } from '../service.js';
 import { restricted, restrictionFields } from '../standing.js';
 import type { DeviceState } from '../state.js';
@@ -26,27 +27,41 @@ export function holdAll(turn: Turn, { leaf: recovery, at }: Pick<Recovery, 'leaf
   const { state } = turn;
   // A state that was restored from a snapshot has the devices in another order.
   const entries = [...state.devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
-  for (const entry of entries) {
-    const { device } = entry;
-    entry.device = { ...device, held: true };
-    if (device.stop !== null && isOrderedStop(device.stop)) {
-      turn.events.push({ kind: 'deviceChanged', device: entry.device });
-      continue;
-    }
-    const leaf = turn.record('stopOrder', {
-      device: device.id,
-      reason: HOLD_REASON,
-      recovery,
-      ...restrictionFields(state, device),
-      // The time of this entry is that of the last surviving one. The device was not stopped then.
-      delayed: true,
-      happened: { earliest: at, latest: at },
-    });
-    const stop = { leaf, reason: HOLD_REASON, acknowledgedLeaf: null, recovery };
-    entry.device = { ...restricted(state, entry.device), stop };
-    turn.events.push({ kind: 'stopOrdered', device: entry.device });
-  }
+  // The time of this entry is that of the last surviving one. The devices were not stopped then.
+  const delay = { delayed: true, happened: { earliest: at, latest: at } };
+  for (const entry of entries) hold(turn, entry, recovery, delay);
   voidForStop(turn, new Set(state.devices.keys()));
+}
+
+/**
+ * A device that is registered before people have confirmed a recovery begins held: it may have been registered and stopped in the lost
+ * records, and a registration takes only the signatures of a routine order.
+ * @returns whether it is held
+ */
+export function holdIfUnconfirmed(turn: Turn, entry: DeviceState): boolean {
+  const recovery = turn.state.recoveries.at(-1);
+  if (recovery === undefined || recovery.isConfirmed) return false;
+  hold(turn, entry, recovery.leaf, {});
+  return true;
+}
+
+function hold(turn: Turn, entry: DeviceState, recovery: LeafIndex, delay: RecordFields): void {
+  const { device } = entry;
+  entry.device = { ...device, held: true };
+  if (device.stop !== null && isOrderedStop(device.stop)) {
+    turn.events.push({ kind: 'deviceChanged', device: entry.device });
+    return;
+  }
+  const leaf = turn.record('stopOrder', {
+    device: device.id,
+    reason: HOLD_REASON,
+    recovery,
+    ...restrictionFields(turn.state, device),
+    ...delay,
+  });
+  const stop = { leaf, reason: HOLD_REASON, acknowledgedLeaf: null, recovery };
+  entry.device = { ...restricted(turn.state, entry.device), stop };
+  turn.events.push({ kind: 'stopOrdered', device: entry.device });
 }
 
 /**

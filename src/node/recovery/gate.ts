@@ -24,7 +24,7 @@ export interface GateParts {
 
 export interface Barred {
   readonly refusal: Refusal;
-  /** A stop that people ordered, and that stands. The device is told of it before it is refused. */
+  /** A stop that people have ordered since the recovery. The device is told of it before it is refused. */
   readonly stop: StopOrderMessage | null;
 }
 
@@ -63,7 +63,8 @@ export class RecoveryGate {
    */
   judge(device: string, report: StopReport | undefined, done: (barred: Barred | null) => void): void {
     const { authority, reported, caughtUp } = this.#parts;
-    if (authority.recoveries().length === 0) {
+    const recovery = authority.recoveries().at(-1);
+    if (recovery === undefined) {
       done(null);
       return;
     }
@@ -76,7 +77,9 @@ export class RecoveryGate {
         return;
       }
       const standing = authority.device(device)?.stop ?? null;
-      const own = standing !== null && hasOwnCause(standing) ? standing : null;
+      // A stop from before the recovery replaces no lost one: it may have been released in the lost records, before that was ordered.
+      const own =
+        standing !== null && standing.leaf > recovery.leaf && hasOwnCause(standing) ? standing : null;
       const lost = isOnRecord || own !== null ? null : obeyed;
       reported.note(device, { isSupported: report !== undefined, lost });
       const refusal = this.#refusal(device, lost);

@@ -109,4 +109,12 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'isAlone && ',
     'false && ',
   ),
+  mutant(
+    'B12',
+    'StopEndsByRelease',
+    'a stop from before the recovery replaces a later one that was lost',
+    'node/recovery/gate',
+    'standing.leaf > recovery.leaf && ',
+    '',
+  ),
 ];

@@ -17,7 +17,7 @@ import { demand } from '../violation.js';
 export type Sdk = 'released' | 'reporting';
 
 /** Stops are told apart by their reasons, because a lost one may have had the number of a later one. */
-const STOP_REASON = /^stop (\d+)$/;
+const numberOf = (reason: string): number => Number(/^stop (\d+)$/.exec(reason)?.[1] ?? 0);
 
 /** What one TSA has been told, across all histories. */
 export class TsaRules {
@@ -60,8 +60,9 @@ export class TsaRules {
     if (this.sdk === 'released') this.#stopsReleased = this.#stopsOrdered;
   }
 
-  signedStopRelease(): void {
-    this.#stopsReleased = this.#stopsOrdered;
+  /** People release the stop with this reason. That also ends the earlier ones that it replaced, but no later one that was lost. */
+  signedStopRelease(reason: string): void {
+    this.#stopsReleased = Math.max(this.#stopsReleased, numberOf(reason));
   }
 
   told(message: SessionResponse): void {
@@ -93,12 +94,8 @@ export class TsaRules {
 
   /** StopEndsByRelease: a TSA drops a stop only after people have signed a release that is newer. */
   #drop(): void {
-    const [, number = '0'] = STOP_REASON.exec(this.stop?.reason ?? '') ?? [];
-    demand(
-      Number(number) <= this.#stopsReleased,
-      'StopEndsByRelease',
-      () => `${this.name} drops stop ${number}`,
-    );
+    const number = numberOf(this.stop?.reason ?? '');
+    demand(number <= this.#stopsReleased, 'StopEndsByRelease', () => `${this.name} drops stop ${number}`);
     this.stop = null;
   }
 

@@ -20,6 +20,7 @@ import { CLUSTER, clientKey, makeGenesis, memberNamed, orderCommand, registratio
 import { Prng } from '../prng.js';
 import { Scheduler } from '../scheduler.js';
 import { simulatedSign } from '../signatures.js';
+import type { SimulatedNode } from '../simulated-node.js';
 import { SimulatedTsa } from '../tsa.js';
 import { MS, S } from '../units.js';
 import { demand, Violation } from '../violation.js';
@@ -157,7 +158,12 @@ export class RecoveryWorld {
 
   #loseEverySite(): void {
     this.#runFor(this.#prng.between(100, 700) * MS);
-    for (const tsa of this.#tsas) if (this.#prng.chance(0.6)) this.#stop(tsa);
+    // The release of a stop that the backup has is lost, too.
+    for (const tsa of this.#tsas) {
+      if (!this.#prng.chance(0.6)) continue;
+      this.#releaseStanding(tsa);
+      this.#stop(tsa);
+    }
     this.#runFor(this.#prng.between(0, 100) * MS);
     this.#history.destroy();
     this.#runFor(this.#prng.between(200, 3000) * MS);
@@ -276,27 +282,27 @@ export class RecoveryWorld {
   /** A stop that survived is released. One that was lost has to be entered again first. */
   #releaseStop(tsa: Tsa): void {
     const { device, rules } = tsa;
-    const stands = (): boolean => (this.#authority().device(device)?.stop ?? null) !== null;
-    if (!stands() && rules.stop !== null && rules.sdk === 'reporting') {
-      this.#count('lostStopReported');
-      this.#await(
-        'LostStopIsShown',
-        () =>
-          rules.stop === null ||
-          this.#history.nodes.some(
-            ({ core, isServing }) =>
-              isServing && core?.reportedStop(device)?.lost?.reason === rules.stop?.reason,
-          ),
-      );
-      const reason = this.#stop(tsa);
-      this.#await('StopArrives', () => rules.stop?.reason === reason);
-    }
-    if (!stands()) return;
+    const obeyed = rules.stop?.reason;
+    if (this.#releaseStanding(tsa) === obeyed || rules.stop === null || rules.sdk === 'released') return;
+    const isShown = ({ core, isServing }: SimulatedNode): boolean =>
+      isServing && core?.reportedStop(device)?.lost?.reason === rules.stop?.reason;
+    this.#await('LostStopIsShown', () => rules.stop === null || this.#history.nodes.some(isShown));
+    this.#count('lostStopReported');
+    const reason = this.#stop(tsa);
+    this.#await('StopArrives', () => rules.stop?.reason === reason);
+    this.#releaseStanding(tsa);
+  }
+
+  /** @returns the reason of the stop that stood */
+  #releaseStanding({ device, rules }: Tsa): string | null {
+    const stop = this.#authority().device(device)?.stop ?? null;
+    if (stop === null) return null;
     this.#give({ command: 'releaseClient', device, reason: 'resolved' }, () => {
       // Before version 7 this one signature ends the hold as well.
       rules.signedHoldRelease();
-      rules.signedStopRelease();
+      rules.signedStopRelease(stop.reason);
     });
+    return stop.reason;
   }
 
   #demandEquality(): void {

@@ -75,7 +75,7 @@ export class Guide {
       stopped.add(one);
       await this.#order({ command: 'stopClient', device: one.device, reason }, `${one.name} is stopped`);
     };
-    for (const one of findings.devices.filter(({ lostStop }) => lostStop !== null))
+    for (const one of findings.devices.filter(({ lostStop, stop }) => lostStop !== null && stop === null))
       if (
         await this.#agrees(
           `${one.name} obeys a lost stop. Enter it again? It works only after that stop is released.`,

@@ -66,7 +66,7 @@ function obstacleOf(one: DeviceFindings, { recovery }: Findings, isNamed: boolea
   if (!one.isHeld) return 'it is not held';
   if (one.waitingRelease !== null)
     return `its release waits for approval: taactl approval show ${one.waitingRelease}`;
-  if (one.lostStop !== null)
+  if (one.lostStop !== null && one.stop === null)
     return `it obeys a lost stop; enter that first: taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`;
   if (one.stop !== null && recovery.firstAudit === null)
     return 'it is stopped; taactl client release ends the stop and the hold together';

@@ -51,7 +51,13 @@ export function summaryText(findings: Findings): string {
   ]);
 }
 
-function warningsOf({ needsSecondMember, earlierPrograms, silentNodes, unknownDevices }: Findings): string[] {
+function warningsOf({
+  needsSecondMember,
+  earlierPrograms,
+  silentNodes,
+  unknownDevices,
+  devices,
+}: Findings): string[] {
   const about = (names: readonly string[], sentence: string): string[] =>
     names.length === 0 ? [] : [`${names.join(', ')}: ${sentence}`];
   return [
@@ -63,6 +69,10 @@ function warningsOf({ needsSecondMember, earlierPrograms, silentNodes, unknownDe
       'an earlier program runs there, which serves held devices; upgrade it, or keep the TSAs away from it',
     ),
     ...about(silentNodes, 'no answer, so stops that were reported only there are not shown'),
+    ...about(
+      devices.filter(({ lostStop, stop }) => lostStop !== null && stop !== null).map(({ name }) => name),
+      'it obeys a lost stop, and an older one stands; release its hold and the older stop, then enter the lost one again',
+    ),
     ...about(unknownDevices, 'named by a lost receipt, but its registration is lost; register it again'),
   ];
 }
@@ -120,7 +130,7 @@ export const devicesText = ({ devices }: Findings): string =>
 export function stepsText(findings: Findings): string {
   const { devices, confirmation } = findings;
   const stops = devices
-    .filter(({ lostStop }) => lostStop !== null)
+    .filter(({ lostStop, stop }) => lostStop !== null && stop === null)
     .map((one) => `     taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`);
   const release = [
     'Release the devices, by name, with --list FILE or with --all. The code confirms the people and keys above:',
