@@ -107,7 +107,7 @@ export async function doubtChanges(
   const { listDoubts } = await import('../../src/operator/doubts.js');
   const known = (await listDoubts(connection))?.doubts.filter(({ id }) => id === order.doubt) ?? [];
   return known.map((doubt) => ({
-    what: `doubt ${doubt.id} (${doubtWords[doubt.cause].en})`,
+    what: `doubt ${doubt.id} (${doubt.cause})`,
     from: isWithdrawn(doubt) ? 'withdrawn' : periodText(doubt, leap),
     to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order, leap),
   }));

@@ -62,12 +62,13 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register' | 'hol
     },
 
     CheckOrder: (request, caller) => {
-      const { stateMachineVersion, clusterTimeTaiNs } = admin.status();
+      const { stateMachineVersion, clusterTimeTaiNs, logSize } = admin.status();
       const { refusal, needsApproval } = admin.checkOrder({
         statement: bytesOf('statement', request.statement, 1, commandLimits.statement),
         body: bytesOf('body', request.body, 0, maxBodyOf(stateMachineVersion)),
         signer: caller.name,
         time: taiNs(BigInt(clusterTimeTaiNs)),
+        logSize: Number(logSize),
       });
       return { refusal: refusal?.reason ?? '', detail: refusal?.detail ?? '', needsApproval };
     },

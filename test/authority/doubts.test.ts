@@ -321,6 +321,16 @@ test('a raised cluster says "unknown" until an order covers the record that rais
   t.is(rootIn(askRoot(bornAt(7)))?.get('complete'), true, 'a cluster born at 7 needs no such order');
 });
 
+test('the check before an order to enter doubts took the log for empty, and refused it', (t) => {
+  const cluster = raised(7);
+  const logSize = cluster.leaves.length;
+  const { statement, body, signer } = cluster.signed('ada', { command: 'enterDoubts', doubts: [], logSize });
+  t.is(
+    cluster.authority.checkOrder({ statement, body, signer, time: taiNs(cluster.now), logSize }).refusal,
+    null,
+  );
+});
+
 test('an order that was prepared before an unattributed key does not make the findings complete', (t) => {
   const cluster = raised(7);
   const logSize = cluster.leaves.length;

@@ -36,7 +36,14 @@ const check = (
   statement: Uint8Array,
   signer: string,
   body: Uint8Array = new Uint8Array(0),
-) => cluster.authority.checkOrder({ statement, body, signer, time: taiNs(cluster.now) });
+) =>
+  cluster.authority.checkOrder({
+    statement,
+    body,
+    signer,
+    time: taiNs(cluster.now),
+    logSize: cluster.leaves.length,
+  });
 
 test('a suspension with too short a notice is refused in a dry run, before anybody is asked to approve it', (t) => {
   const cluster = withTwoAdministrators();

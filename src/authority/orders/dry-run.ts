@@ -23,6 +23,8 @@ export interface UnsignedOrder {
   readonly signer: string;
   /** The cluster time at which it would be applied. */
   readonly time: TaiNs;
+  /** The number of leaves in the log before it. */
+  readonly logSize: number;
 }
 
 export interface OrderCheck {
@@ -46,7 +48,7 @@ export function checkOrder(
   state: State,
   genesis: Genesis,
   deps: AuthorityDeps,
-  { statement, body, signer, time }: UnsignedOrder,
+  { statement, body, signer, time, logSize }: UnsignedOrder,
 ): OrderCheck {
   const digest = sha256(statement);
   const waiting = state.people.waiting.get(hexOf(digest));
@@ -62,7 +64,7 @@ export function checkOrder(
   const { order, nonce } = read.value;
   if (!mayOrder(by.role, order.command)) return refused(refuse('ROLE_NOT_ALLOWED'));
 
-  const turn = new DryTurn(state, genesis, deps, { index: 0, term: 0, time, payload: NONE }, digest, 0);
+  const turn = new DryTurn(state, genesis, deps, { index: 0, term: 0, time, payload: NONE }, digest, logSize);
   const submitted: Submitted = {
     by,
     signed,
