@@ -31,26 +31,33 @@ export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   withoutArmour(readFileOf(flag, file));
 
 /**
- * The doubts files among the arguments, and that of --doubts. If neither names one, NAME.doubts beside the first argument is
- * used, as `cert get` writes it: a script that was written before there were doubts then hears of them, too.
+ * The doubts files among the arguments, and that of --doubts. If neither names one, NAME.doubts and NAME.new.doubts beside each
+ * file are used, as `cert get` writes them: a script that was written before there were doubts then hears of them, too.
  */
 export function doubtsFilesOf(
   named: readonly string[],
   option: string | undefined,
 ): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
   const given = named
+    .filter((name) => existsSync(name))
     .map((name) => ({ name, bytes: readEvidenceFile(name) }))
     .filter(({ bytes }) => isDoubtsFile(bytes));
-  const { dir, name: base } = parse(named[0] ?? '');
-  const beside = join(dir, `${base}.doubts`);
-  const name = option ?? (given.length === 0 && existsSync(beside) ? beside : null);
-  if (name === null) return given;
+  const beside = named.flatMap((file) => {
+    const { dir, name } = parse(file);
+    return ['doubts', 'new.doubts']
+      .map((ending) => join(dir, `${name}.${ending}`))
+      .filter((one) => existsSync(one));
+  });
+  const further = option !== undefined ? [option] : given.length === 0 ? [...new Set(beside)] : [];
+  return [...given, ...further.map((name) => ({ name, bytes: readDoubtsFile(name) }))];
+}
+
+function readDoubtsFile(name: string): Uint8Array {
   const bytes = readEvidenceFile(name, '--doubts');
-  if (!isDoubtsFile(bytes))
-    throw usageError(
-      `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
-    );
-  return [...given, { name, bytes }];
+  if (isDoubtsFile(bytes)) return bytes;
+  throw usageError(
+    `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
+  );
 }
 
 export function readGiven(file: string): Given {

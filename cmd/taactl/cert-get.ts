@@ -6,15 +6,15 @@
 import { existsSync } from 'node:fs';
 import { hexOf } from '../../src/base/bytes.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import type { EvidenceSource } from '../../src/auditor/evidence-source.js';
-import type { FetchedDoubts } from '../../src/operator/doubts.js';
+import type { EvidenceSource, FetchedDoubts } from '../../src/auditor/evidence-source.js';
+import { describeRefusal } from '../../src/verify/answer/words.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
 import { isDoubtsFile, readQuestion, type Asked } from '../../src/verify/moment.js';
 import { decodeReceipt } from '../../src/verify/receipt.js';
 import { readEvidenceFile } from './cert-files.js';
 import { answerMoment, askedIn, finalFlag } from './cert-verify.js';
 import { deviceNamed, theDevice } from './devices.js';
-import type { Fields } from './moment-text.js';
+import { printAnswer, type Fields } from './moment-text.js';
 import { command, flag, needed, optional } from './options.js';
 import { CliError, exitCodes, usageError } from './outcome.js';
 import { replaceFile } from './output.js';
@@ -89,18 +89,35 @@ async function withSource<T>(
   );
 }
 
-/** @returns what to print about it */
-async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts) {
-  const name = `${out}.doubts`;
-  if (doubts.ok) await replaceFile(name, doubts.file, 0o644);
-  const fields: Fields = [['doubts file', doubts.ok ? name : `not written. ${doubts.message}`]];
-  return { fields, document: doubts.ok ? { doubts: name } : { doubts: null, doubtsMissing: doubts.message } };
+/** A file that knows more stays, and the new one is written beside it. @returns what to print, and the file that stayed */
+async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts, genesisFile: Uint8Array) {
+  if (!doubts.ok) {
+    const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
+    return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
+  }
+  const { knowsMore } = await import('../../src/auditor/evidence-source.js');
+  const usual = `${out}.doubts`;
+  const held = existsSync(usual) ? [readEvidenceFile(usual, '--out')] : [];
+  const kept = held.filter((file) => knowsMore(file, doubts.file, genesisFile));
+  const name = kept.length === 0 ? usual : `${out}.new.doubts`;
+  requireReplaceable(name);
+  await replaceFile(name, doubts.file, 0o644);
+  const remark =
+    kept.length === 0
+      ? ''
+      : `; ${usual} is kept, because it is newer or has a doubt that this one lacks. Pass on both`;
+  const fields: Fields = [['doubts file', `${name}${remark}`]];
+  return { fields, document: { doubts: name }, kept };
 }
 
 async function getDoubts(flags: Wanted, session: Session): Promise<void> {
-  const doubts = await withSource(flags, session, (source) => source.doubts());
-  if (!doubts.ok) throw new CliError(exitCodes.failed, 'NO_DOUBTS_FILE', doubts.message);
-  const { document, fields } = await writeDoubts(flags, doubts);
+  const [doubts, genesisFile] = await withSource(
+    flags,
+    session,
+    async (source) => [await source.doubts(), await source.genesisFile()] as const,
+  );
+  if (!doubts.ok) throw doubts.error ?? new CliError(exitCodes.failed, 'NO_DOUBTS_FILE', doubts.message);
+  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
   print(session, flags, document, () => renderFields(fields));
 }
 
@@ -108,17 +125,18 @@ async function getReceipt(flags: Wanted, session: Session, sequence: number): Pr
   if (!Number.isSafeInteger(sequence) || sequence < 1) throw usageError('SEQUENCE is a whole number from 1');
   const names = { receipt: `${flags.out}.receipt`, certificate: `${flags.out}.p7m` };
   requireNew(Object.values(names));
-  const [receipt, doubts] = await withSource(
+  const [receipt, doubts, genesisFile] = await withSource(
     flags,
     session,
-    async (source) => [await source.receipt(sequence), await source.doubts()] as const,
+    async (source) =>
+      [await source.receipt(sequence), await source.doubts(), await source.genesisFile()] as const,
   );
   const { writeTogether } = await import('../../src/operator/new-files.js');
   writeTogether([
     { file: names.receipt, contents: receipt },
     { file: names.certificate, contents: decodeReceipt(receipt).certificate },
   ]);
-  const { document, fields } = await writeDoubts(flags, doubts);
+  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
   print(session, flags, { ...names, ...document }, () => renderFields([...Object.entries(names), ...fields]));
 }
 
@@ -126,7 +144,13 @@ async function getBracket(flags: Wanted, session: Session, asked: Asked): Promis
   const file = `${flags.out}.bracket`;
   requireNew([file]);
   const question = readQuestion(asked);
-  if ('ok' in question) throw usageError(`--token: ${question.message}`);
+  if ('ok' in question) {
+    if (!question.codes.includes('TOKEN_ALTERED')) throw usageError(`--token: ${question.message}`);
+    const document = { verified: false, reasons: question.codes, answer: 'altered', covered: false };
+    printAnswer(session, flags, describeRefusal(question), document, [['bracket', 'not written']]);
+    session.exitCode = exitCodes.verificationFailed;
+    return;
+  }
   const given = resolveFlags(flags, session).genesis;
   const { evidenceOfMoment } = await import('../../src/auditor/evidence-source.js');
   const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(flags, session, (source) =>
@@ -134,14 +158,19 @@ async function getBracket(flags: Wanted, session: Session, asked: Asked): Promis
   );
   const { writeTogether } = await import('../../src/operator/new-files.js');
   writeTogether([{ file, contents: bracket }]);
-  const { document, fields } = await writeDoubts(flags, fetched);
+  const { document, fields, kept } = await writeDoubts(flags, fetched, genesisFile);
   // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
   const { genesis, hash } =
     given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
-  answerMoment({ flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined }, files, asked, {
-    name,
-    inLog,
-    fields: [['bracket', file], ...fields],
-    document: { bracket: file, ...document },
-  });
+  answerMoment(
+    { flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined },
+    [...files, ...kept],
+    asked,
+    {
+      name,
+      inLog,
+      fields: [['bracket', file], ...fields],
+      document: { bracket: file, ...document },
+    },
+  );
 }

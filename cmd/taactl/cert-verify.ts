@@ -69,7 +69,10 @@ export const verifyCommand = command(
       verifyDoubtsFile(run, readEvidenceFile(flags.file));
       return;
     }
-    const doubts = doubtsFilesOf(named, flags.doubts);
+    const doubts = doubtsFilesOf(
+      flags.receipt === undefined ? named : [...named, flags.receipt],
+      flags.doubts,
+    );
     const used = doubts.map(({ name }) => ['doubts file', name] as const);
     const lists = doubts.map(({ bytes }) => bytes);
     if (next === undefined && flags.token === undefined && !isBracket(readEvidenceFile(file))) {

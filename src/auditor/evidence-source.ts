@@ -4,13 +4,14 @@ import { orNull } from '../base/cbor-reader.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Connection } from '../operator/connection.js';
 import { nameOf } from '../operator/device-name.js';
-import { fetchDoubtsFile, type FetchedDoubts } from '../operator/doubts.js';
+import { fetchDoubtsFile } from '../operator/doubts.js';
 import { LogReader } from '../operator/log-reader.js';
 import { OwnLog } from '../operator/own-log.js';
 import { decodeBracket, encodeBracket } from '../verify/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '../verify/certificate-bundle.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
-import { decodeDoubtsFile } from '../verify/doubts/file.js';
+import { newestDoubts } from '../verify/answer/findings.js';
+import { decodeDoubtsFile, verifyDoubts } from '../verify/doubts/file.js';
 import { readDoubtRootRecord } from '../verify/doubts/lists.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '../verify/genesis.js';
@@ -22,6 +23,16 @@ import { receiptFromLog, receiptOf } from './receipt-from-log.js';
 
 /** Where no node has an index, doubts are sought only in a log that can be read within a minute or so. */
 const MAX_SEARCHED_LEAVES = 500_000;
+
+export type FetchedDoubts =
+  | { readonly ok: true; readonly file: Uint8Array }
+  /** `error`: the call failed, for example without a quorum. The evidence is worth having all the same. */
+  | { readonly ok: false; readonly message: string; readonly error?: RpcError };
+
+function failedCall(error: unknown): FetchedDoubts {
+  if (!(error instanceof RpcError)) throw error;
+  return { ok: false, message: `The node gave no doubts file: ${error.message}`, error };
+}
 
 export interface EvidenceSource {
   /** Of the device, in the register. */
@@ -49,7 +60,7 @@ export function clusterSource(
     name: nameOf(client),
     receipt: (sequence) => receiptOf(reader, device, sequence),
     bracket: (when) => bracketFromLog(reader, device, when, Number(lastSequence)),
-    doubts: () => fetchDoubtsFile(connection, device),
+    doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
     wholeLog: connection.isOfSubscriber ? null : reader,
     genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
   };
@@ -91,6 +102,21 @@ export async function currentDoubts(source: EvidenceSource, { members }: Genesis
     if (error instanceof RpcError && error.reason === 'NOT_FOUND') return { fetched, inLog: [] };
     throw error;
   }
+}
+
+/**
+ * Whether a doubts file that is at hand knows more than one that was just fetched: that may come from an old copy of the log, from a
+ * node that is behind, or from a cluster that lost a doubt in a recovery. False for a file of another device or cluster.
+ */
+export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
+  const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
+  const alone = verifyDoubts(fetched, trust, nodeVerifier);
+  if (!alone.ok) return verifyDoubts(held, trust, nodeVerifier).ok;
+  const both = newestDoubts([held, fetched], alone.device, trust, nodeVerifier);
+  return (
+    both?.ok === true &&
+    (both.leaf !== alone.leaf || both.asOf !== alone.asOf || both.doubts.length > alone.doubts.length)
+  );
 }
 
 export interface MomentEvidence extends CurrentDoubts {

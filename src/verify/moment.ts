@@ -37,7 +37,7 @@ import { decodeBracket } from './bracket.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from './certificate-bundle.js';
 import type { Doubt } from './doubts/doubt.js';
 import { decodeDoubtsFile, type DoubtsRefusal } from './doubts/file.js';
-import { auditsAround } from './moment-audits.js';
+import { auditsAround, type AuditsAround } from './moment-audits.js';
 import { judgeClock, type ClockAnswer } from './moment-clock.js';
 import {
   readEvidence,
@@ -89,6 +89,8 @@ export interface MomentParts {
 }
 
 export interface JudgedMoment extends Judged, MomentParts {
+  /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then not shown. */
+  readonly unexplained: 'deviceKey' | 'recovery' | null;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
 }
@@ -145,10 +147,15 @@ export function judgeMoment(
     inForce: around.inForce?.bundle ?? null,
     failure: clock.failure ?? issuing.failure,
   };
+  const findings = findingsAbout(parts, evidence, { file: doubtsFile, inLog });
+  const isExplained = findings.state === 'current' || findings.standing.length > 0;
+  const unexplained = isExplained ? null : causeIn(evidence, around);
   const answers = [clockAnswer(parts), issuingAnswer(parts), signerAnswer(parts)];
+  if (unexplained !== null) answers.push('notShown');
   return {
     ok: true,
-    ...conclude(answers, missingIn(parts), findingsAbout(parts, evidence, { file: doubtsFile, inLog }), evidence.signedAt),
+    ...conclude(answers, missingIn(parts), findings, evidence.signedAt),
+    unexplained,
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(statements),
@@ -190,6 +197,17 @@ function missingIn({ after, failure, issuing }: MomentParts): readonly Missing[]
   const hasNext = after !== null || failure?.time != null;
   const isSettled = issuing.permitted && issuing.settled;
   return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];
+}
+
+function causeIn(
+  { restrictions, recoveries }: Evidence,
+  { inForce, before, after }: AuditsAround,
+): JudgedMoment['unexplained'] {
+  const isOfAudits = (spki: Uint8Array): boolean =>
+    [inForce, before, after].some((audit) => audit?.isSignedWith(spki));
+  if (restrictions.some(({ kind, spki }) => kind === 'keyCompromised' && spki !== null && isOfAudits(spki)))
+    return 'deviceKey';
+  return before !== null && (after?.recoveries ?? recoveries.length) > before.recoveries ? 'recovery' : null;
 }
 
 function findingsAbout(

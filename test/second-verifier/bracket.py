@@ -73,17 +73,24 @@ def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
     certificates = [(audit.record["node"], audit.earliest, audit.latest) for audit in (in_force, before, after) if audit]
     causes = {doubt["cause"] for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, moment)}
     has_next = after is not None or bool(_failure(before, after, measured))
+    current = _is_current(doubts, bracket, moment)
     if "recovery" in causes:
         answer = "inDoubt"
     elif NO in (clock, issuing):
         answer = NO
     elif causes:
         answer = "inDoubt"
-    elif NOT_SHOWN in (clock, issuing):
+    elif NOT_SHOWN in (clock, issuing) or (not current and _shows_cause(bracket, before, after)):
         answer = NOT_SHOWN
     else:
-        answer = YES if has_next and settled and _is_current(doubts, bracket, moment) else "provisional"
+        answer = YES if has_next and settled and current else "provisional"
     return {"clock": clock == YES, "issuing": issuing == YES, "settled": settled, "answer": answer}
+
+
+def _shows_cause(bracket: Bracket, before: Audit, after: Audit | None) -> bool:
+    """This verifier does not check which key signed the readings, so any compromised key of the device counts."""
+    return any(record.fields.get("change") == "compromised" for record in bracket.records) or \
+        (after.recoveries if after else bracket.recoveries) > before.recoveries
 
 
 def _is_current(doubts: Doubts | None, bracket: Bracket, moment: int) -> bool:

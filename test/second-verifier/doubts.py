@@ -29,7 +29,23 @@ def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts |
     verified = [read_doubts(genesis, data) for data in files]
     if any(doubts.device != device for doubts in verified):
         raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "the doubts file is of another device")
-    return max(verified, key=lambda doubts: (doubts.recoveries, doubts.leaf), default=None)
+    last_of_each = {_history(doubts): doubts for doubts in sorted(verified, key=lambda doubts: doubts.leaf)}
+    if not last_of_each:
+        return None
+    *others, newest = sorted(last_of_each.values(), key=lambda doubts: (doubts.as_of, doubts.recoveries))
+    lost = [doubt for other in others for doubt in other.entries
+            if not any(_replaces(known, doubt) for known in newest.entries)]
+    return newest._replace(entries=newest.entries + lost)
+
+
+def _history(doubts: Doubts) -> tuple:
+    return doubts.recoveries, *(doubt["reported"] for doubt in doubts.entries if doubt["cause"] == "recovery")
+
+
+def _replaces(known: dict, other: dict) -> bool:
+    same = all(known.get(name) == other.get(name) for name in ("cause", "node", "key" if "key" in other else "id"))
+    covers = known.get("since", -2**63) <= other.get("since", -2**63) and known["until"] >= other["until"]
+    return same and ("amendment" in known or covers)
 
 
 def read_doubts(genesis: Genesis, data: bytes) -> Doubts:

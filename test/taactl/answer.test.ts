@@ -17,6 +17,7 @@ import { examine, recognise } from '../../src/public/examination.js';
 import { answerOf } from '../../src/public/finding-words.js';
 import { taiNs } from '../../src/time/types.js';
 import { decodeBracket } from '../../src/verify/bracket.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
 import { S } from '../authority/cluster.js';
 import { consoleOf, nodeOf } from '../console/world.js';
 import { directoryFor } from '../directory-for.js';
@@ -208,6 +209,38 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
     t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, doubts);
     t.is(list.name, bracket.name.replace('.bracket', '.doubts'));
   }
+});
+
+test('cert get keeps a doubts file that knows more, survives a failed call for one, and calls a changed token altered', async (t) => {
+  const world = audited(new TwoSubscribers(7));
+  const older = await world.doubtsFile();
+  thefts.unitKey(world);
+  const newer = await world.doubtsFile();
+  const { file, cert, offline, started } = await served(t, world, older);
+  file('case.doubts', newer);
+  const got = await cert('get', 'tsa1', '--at', AT, '--out', file('case'));
+  t.regex(got.out, /^In doubt: [^]*case\.new\.doubts; .*case\.doubts is kept/, got.err);
+  t.deepEqual(new Uint8Array(readFileSync(file('case.doubts'))), newer);
+  const [first, next] = decodeBracket(readFileSync(file('case.bracket'))).receipts;
+  t.regex(
+    (await offline(file('first.receipt', first), file('case.receipt', next), '--at', AT)).out,
+    /^In doubt: /,
+  );
+  const changed = Buffer.from(token);
+  changed.write('7', changed.indexOf('20261223000626Z') + 13);
+  const altered = await cert('get', 'tsa1', '--token', file('token', changed), '--out', file('altered'));
+  t.deepEqual([altered.code, altered.out.slice(0, 8)], [4, 'Altered:']);
+
+  const clean = audited(new TwoSubscribers(7));
+  clean.stand(started.node);
+  started.node.doors.admin.genesis = () => clean.genesisFile;
+  const status = { ...started.node.doors.admin.status(), laboratory: true };
+  started.node.doors.admin.status = () => status;
+  started.node.doors.doubts.file = () => Promise.reject(new RpcError('INTERNAL'));
+  const without = await cert('get', 'tsa1', '--at', AT, '--out', file('alone'));
+  t.is(without.code, 0, without.err);
+  t.regex(without.out, /^Provisional: [^]*not written\. The node gave no doubts file/);
+  t.true(existsSync(file('alone.bracket')));
 });
 
 test('a cluster below version 7 has no doubts file: cert get says so, and still tells what its log knows', async (t) => {

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
-import { withDoubt } from '../../src/auditor/evidence-source.js';
+import { knowsMore, withDoubt } from '../../src/auditor/evidence-source.js';
 import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
 import { readInstant } from '../../src/files/written-instant.js';
@@ -163,6 +163,35 @@ test('a doubts file from before a theft that the bracket itself shows is outdate
   thefts.deviceKey(tsa, taiNs(first));
   const asked = instant(first + 10n * S);
   t.like(judge(tsa, [await bracketOf(tsa, asked.at), before], asked), { doubts: { state: 'outdated' } });
+  for (const doubts of [[], [before]])
+    t.like(judge(tsa, [await bracketOf(tsa, asked.at), ...doubts], asked), {
+      answer: 'notShown',
+      unexplained: 'deviceKey',
+    });
+});
+
+test('a recovery does not cancel a doubt that it lost, and the abandoned one of two recoveries does not count', async (t) => {
+  const tsa = audited(new AuditedDevice(7));
+  const bracket = await bracketOf(tsa);
+  const restore = tsa.backup();
+  thefts.unitKey(tsa);
+  const lost = await tsa.doubtsFile();
+  restore();
+  tsa.recover(3600n * S);
+  for (let i = 0; i < 5; i++) tsa.audit();
+  const stale = await tsa.doubtsFile();
+  restore();
+  tsa.recover(DAY);
+  const fresh = await tsa.doubtsFile();
+  t.like(judge(tsa, [bracket, fresh]), { answer: 'yes' });
+  t.like(judge(tsa, [withDoubt(bracket, lost, { token }, tsa.trust), fresh]), { answer: 'inDoubt' });
+  t.true(knowsMore(lost, fresh, tsa.genesisFile));
+  t.false(knowsMore(stale, fresh, tsa.genesisFile));
+  t.is(judge(tsa, [bracket, fresh, stale]).knownAt, judge(tsa, [bracket, fresh]).knownAt);
+  thefts.unitKey(tsa);
+  const doubt = tsa.cluster.authority.doubts().doubts.at(-1)?.id ?? 0;
+  tsa.order({ command: 'withdrawDoubt', doubt, reason: 'it was found in the safe' });
+  t.like(judge(tsa, [bracket, lost, await tsa.doubtsFile()]), { answer: 'yes' });
 });
 
 test('a doubt that was withdrawn or moved away gives yes again, and is still shown', async (t) => {
@@ -284,6 +313,11 @@ test('a recovery puts the lost period in doubt, and is the only place where the 
   for (const time of [first + 10n * S, again + 10n * S]) t.like(await answerAt(tsa, time), { answer: 'yes' });
   const asked = instant(first + 10n * S);
   t.like(judge(tsa, [await bracketOf(tsa, asked.at), stale], asked), { doubts: { state: 'outdated' } });
+  const leased = instant(lost + 10n * S);
+  t.like(judge(tsa, [await bracketOf(tsa, leased.at)], leased), {
+    answer: 'notShown',
+    unexplained: 'recovery',
+  });
   const audit = (sequence: number, leaf: number, recoveries: number) => ({ sequence, leaf, recoveries });
   t.false(hasGap([audit(1, 10, 0), audit(4, 13, 0), audit(9_000, 20, 1)]));
   t.true(hasGap([audit(1, 10, 0), audit(5, 13, 0)]));

@@ -7,6 +7,7 @@ import type { Order } from '../../src/authority/orders/index.js';
 import type { MeasurementFacts } from '../../src/authority/model.js';
 import type { BracketSource } from '../../src/auditor/bracket-from-log.js';
 import { doubtsFileFromLog } from '../../src/auditor/doubts-from-log.js';
+import { birthAuthority } from '../../src/authority/authority.js';
 import { activeStaff } from '../../src/authority/orders/release-held.js';
 import { encodeMembershipSteps } from '../../src/verify/membership-chain.js';
 import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/recovery.js';
@@ -142,6 +143,21 @@ export class AuditedDevice {
     const fetched = await doubtsFileFromLog(log, device);
     if (!fetched.ok) throw new Error(fetched.message);
     return fetched.file;
+  }
+
+  /** Take it before any change of the members. @returns puts the log back to where it is now */
+  backup(): () => void {
+    const { cluster } = this;
+    const [steps, now] = [[...cluster.steps], cluster.now];
+    return () => {
+      const { authority, leaves } = birthAuthority(cluster.genesis, cluster.deps);
+      Object.assign(cluster, { authority, leaves: [...leaves], index: 0, steps: [] });
+      for (const { time, payload } of steps) {
+        cluster.now = time;
+        cluster.applyPayload(payload);
+      }
+      cluster.now = now;
+    };
   }
 
   /** All is lost but the log of n1 as it is now. After `downtime`, n1 goes on, n4 joins it, and people release the device. */

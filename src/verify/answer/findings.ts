@@ -1,11 +1,12 @@
 /** What the given doubts files say about a certificate or a moment, and whether they are new enough to say it. */
 
+import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TaiNs } from '../../time/types.js';
 import type { BundleTrust } from '../certificate-bundle.js';
 import type { TimeAuditStatement } from '../statement.js';
 import { isSameDoubt } from '../doubts/causes.js';
-import { doubtsAbout, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
+import { doubtsAbout, isWithdrawn, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 
 export interface Findings {
@@ -34,7 +35,10 @@ export interface OtherDeviceRefusal {
   readonly message: string;
 }
 
-/** Verifies all files and returns the newest, because a doubt can be withdrawn as well as added. Null if none is given. */
+/**
+ * Verifies all files and returns the newest, because a doubt can be withdrawn as well as added. A recovery can lose a doubt that
+ * nobody withdrew, so those of other histories are added to it. Null if no file is given.
+ */
 export function newestDoubts(
   files: readonly Uint8Array[],
   device: string,
@@ -51,8 +55,31 @@ export function newestDoubts(
     }
     verified.push(doubts);
   }
-  // Leaf numbers are used again after a recovery.
-  return verified.sort((a, b) => b.recoveries.length - a.recoveries.length || b.leaf - a.leaf)[0] ?? null;
+  const lastOfEach = new Map(verified.sort((a, b) => a.leaf - b.leaf).map((file) => [historyOf(file), file]));
+  const [newest, ...others] = [...lastOfEach.values()].sort(
+    (a, b) => Number(b.asOf - a.asOf) || b.recoveries.length - a.recoveries.length,
+  );
+  if (newest === undefined) return null;
+  const lost = others
+    .flatMap(({ doubts }) => doubts)
+    .filter((doubt) => !isWithdrawn(doubt) && !newest.doubts.some((known) => replaces(known, doubt)));
+  return { ...newest, doubts: [...newest.doubts, ...lost] };
+}
+
+/** Leaf indexes can be compared only within one history. Two recoveries from the same backup differ in nothing but their time. */
+const historyOf = ({ recoveries, doubts }: VerifiedDoubts): string =>
+  [
+    recoveries.length,
+    ...doubts.filter(({ cause }) => cause === 'recovery').map(({ reported }) => reported),
+  ].join();
+
+/** Whether a doubt covers one of another history, or people have amended it since. Ids are used again after a recovery. */
+function replaces(known: Doubt, other: Doubt): boolean {
+  if (known.cause !== other.cause || known.node !== other.node) return false;
+  const isSame =
+    known.key !== null && other.key !== null ? equalBytes(known.key, other.key) : known.id === other.id;
+  const beginsEarlier = known.since === null || (other.since !== null && known.since <= other.since);
+  return isSame && (known.amendment !== null || (beginsEarlier && known.until >= other.until));
 }
 
 /** What a doubts file must be newer than. */
@@ -86,7 +113,9 @@ export function findingsOf({ file, inLog }: DoubtSources, query: DoubtQuery, hor
 function stateOf({ complete, asOf, leaf, recoveries }: VerifiedDoubts, horizon: Horizon): Findings['state'] {
   if (!complete) return 'unknown';
   const further = recoveries.length - horizon.recoveries;
-  return asOf < horizon.time || further < 0 || (further === 0 && leaf < horizon.leaf) ? 'outdated' : 'current';
+  return asOf < horizon.time || further < 0 || (further === 0 && leaf < horizon.leaf)
+    ? 'outdated'
+    : 'current';
 }
 
 export const certificateOf = ({

@@ -38,10 +38,31 @@ export function partsOf(judged: JudgedMoment): readonly Part[] {
       ...issuingWords(judged),
     },
   ];
+  if (judged.unexplained !== null) parts.push(unexplainedPart(judged.unexplained, judged.device));
   if (judged.signer === null) return parts;
   const label = said('Did this TSA sign the token?', 'この TSA のトークンか');
   return [...parts, { field: 'signer', label, answer: signerAnswer(judged), ...signerWords(judged.signer) }];
 }
+
+const unexplainedPart = (cause: 'deviceKey' | 'recovery', device: string): Part => ({
+  field: 'doubts',
+  label: said('Doubts', '疑義'),
+  answer: 'notShown',
+  reason:
+    cause === 'deviceKey'
+      ? said(
+          'the evidence shows that the key of the device was reported stolen, and no current doubts file says as of when',
+          '証拠には機器の鍵の盗難の報告がありますが、その対象期間を示す最新の疑義ファイルがありません',
+        )
+      : said(
+          'the cluster was recovered after the audit before the moment, and no current doubts file says which records are lost',
+          '直前の監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
+        ),
+  remark: said(
+    `A TAA has one from state machine version 7 on: taactl cert get ${device} --doubts-only --out NAME.`,
+    `状態機械の版 7 以降の TAA から取得してください（taactl cert get ${device} --doubts-only --out NAME）。`,
+  ),
+});
 
 const numberOf = (audit: VerifiedBundle | null): string => String(audit?.statement.sequence ?? '?');
 
