@@ -46,6 +46,8 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
   const register = new ServedRegister({ authority, options: { environment: {} } } as NodeCore);
   node.doors.register.entries = (wish) => register.entries(wish);
   node.doors.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
+  // As a node below version 7 answers.
+  node.doors.doubts.file = () => Promise.resolve(new Uint8Array(0));
   return started;
 }
 
