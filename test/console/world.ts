@@ -35,6 +35,8 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
   // The state machine knows the subscriber's person; the others have only their certificates.
   node.refuse = (caller, acts) => (caller.role === 'subscriber' ? refuse(caller, acts) : null);
   node.reading = world.cluster.now;
+  // As a node below state machine version 7 answers.
+  node.doors.doubts.file = () => Promise.resolve(new Uint8Array(0));
   admin.genesis = () => world.genesisFile;
   admin.clients = (id) =>
     clients(id).map((view) => ({
