@@ -1,34 +1,38 @@
-/** The SDK of the first release, which programs of TSAs contain for years, with what nodes have learned to say since. */
+/** The SDKs of the releases, which programs of TSAs contain for years, with what nodes have learned to say since. */
 
 import test from 'ava';
 import { until } from '../rpc/fake-node.js';
 import { RealCluster, startCluster } from '../sdk/real-cluster.js';
-import { releasedProgram } from './released-program.js';
+import { releasedProgram, RELEASES } from './released-program.js';
 
-test('it waits out busy nodes, reads past messages that it does not know, and goes on when a node is lost', async (t) => {
-  const { sdk } = await releasedProgram();
-  const { cluster, servers, options } = await startCluster(t, ['n1', 'n2', 'n3'], new CrowdedCluster(4));
-  const client = sdk.connect(options);
-  t.teardown(() => client.close());
-  const errors: string[] = [];
-  client.on('error', ({ code }) => errors.push(code));
-  await client.permitted(30_000);
-  t.is(cluster.sentAway, 4);
-  t.deepEqual(new Set(errors), new Set(['OVERLOADED']));
+for (const release of Object.values(RELEASES))
+  test.serial(
+    `the SDK of ${release} waits out busy nodes, reads past messages that it does not know, and goes on when a node is lost`,
+    async (t) => {
+      const { sdk } = await releasedProgram(release);
+      const { cluster, servers, options } = await startCluster(t, ['n1', 'n2', 'n3'], new CrowdedCluster(4));
+      const client = sdk.connect(options);
+      t.teardown(() => client.close());
+      const errors: string[] = [];
+      client.on('error', ({ code }) => errors.push(code));
+      await client.permitted(30_000);
+      t.is(cluster.sentAway, 4);
+      t.deepEqual(new Set(errors), new Set(['OVERLOADED']));
 
-  cluster.broadcast({ kind: 'otherProgram', node: 'n2' });
-  const before = client.lastCertificate()?.sequence ?? 0;
-  const another = (than: number) => () => (client.lastCertificate()?.sequence ?? 0) > than;
-  await until(another(before + 1), 'certificates after an unknown message');
-  const { connection } = client.state();
-  if (connection.kind !== 'connected') return t.fail(connection.kind);
-  await servers.get(connection.node)?.close(0);
-  await until(() => {
-    const node = client.lastCertificate()?.node;
-    return node !== undefined && node !== connection.node;
-  }, 'a certificate of another node');
-  t.notThrows(() => client.assertMayIssue());
-});
+      cluster.broadcast({ kind: 'otherProgram', node: 'n2' });
+      const before = client.lastCertificate()?.sequence ?? 0;
+      const another = (than: number) => () => (client.lastCertificate()?.sequence ?? 0) > than;
+      await until(another(before + 1), 'certificates after an unknown message');
+      const { connection } = client.state();
+      if (connection.kind !== 'connected') return t.fail(connection.kind);
+      await servers.get(connection.node)?.close(0);
+      await until(() => {
+        const node = client.lastCertificate()?.node;
+        return node !== undefined && node !== connection.node;
+      }, 'a certificate of another node');
+      t.notThrows(() => client.assertMayIssue());
+    },
+  );
 
 /** Sends the first sessions away until later. */
 class CrowdedCluster extends RealCluster {
