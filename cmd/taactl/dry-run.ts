@@ -14,6 +14,8 @@ import { renderFields } from './table.js';
 
 export interface Planned {
   readonly order: Order;
+  /** The command goes on if the key was reported before. */
+  readonly isRepeatable?: boolean;
   readonly details?: Details | null;
   /** What the command says once the order has taken effect. */
   readonly says?: Fields;
@@ -35,7 +37,8 @@ export async function printPlanned(
   const [first] = planned;
   const check =
     first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
-  requireAccepted(check);
+  // `key compromise` can be repeated after an interruption, and then passes over what was reported before.
+  if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
   const orders = seen.map(({ command, statement, attached, changes, signatures }) => ({
     command,
     statement: Object.fromEntries(statement),

@@ -93,14 +93,15 @@ const compromise = command(
         uses,
         reason: flags.reason,
       });
-      if (flags.dryRun === true) return rehearse(flags, session, connected, steps);
+      if (flags.dryRun === true) return rehearse(flags, session, connected, steps.map((each) => ({ ...each, isRepeatable: true })));
       const request = await requestFor(connected, key, flags, sinceText);
       const done = await carryOut(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const late = await lateNodes(connected.connection, last);
       const found = await findingsOf(connected, key.spki);
-      tell(session, flags, { key, since, leap, done, late, found, files: request?.files ?? [] });
+      const untold = version < DOUBTS_VERSION ? holders.units : [];
+      tell(session, flags, { key, since, leap, done, late, found, untold, files: request?.files ?? [] });
     }),
 );
 
@@ -346,13 +347,15 @@ interface Told {
   readonly done: readonly Done[];
   readonly late: readonly string[];
   readonly found: Findings | null;
+  /** Devices whose unit had the key, and whose subscribers a cluster before version 7 does not tell. */
+  readonly untold: readonly string[];
   readonly files: readonly string[];
 }
 
 function tell(
   session: Session,
   flags: GlobalFlags,
-  { key, since, leap, done, late, found, files }: Told,
+  { key, since, leap, done, late, found, untold, files }: Told,
 ): void {
   const doubtful = found?.certificates ?? null;
   // One signature does not change the period of a doubt that exists already.
@@ -371,6 +374,7 @@ function tell(
     notAppliedYet: late,
     certificatesInDoubt: doubtful === null ? null : doubtful.map((each) => ({ ...each })),
     doubts: found?.doubts.map((doubt) => doubtJson(doubt, leap)) ?? null,
+    subscribersNotToldOf: untold,
     revocationRequest: files,
   };
   const stateOf = ({ committed }: Done): string =>
@@ -396,6 +400,7 @@ function tell(
                 `The earlier report stands. To change its period, run taactl doubt correct ${other.id}.`,
               ] as const,
             ]),
+        ...untold.map((device) => ['NOT TOLD', `Below state machine version 7, the subscriber of ${device} gets no notice of this. Tell it with taactl notice send.`] as const),
         ...(found?.unpublished == null ? [] : [['verifiers', found.unpublished] as const]),
         [
           'in doubt',

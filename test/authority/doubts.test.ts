@@ -3,6 +3,7 @@
 import test from 'ava';
 import type { Happened } from '../../src/authority/commands.js';
 import type { Order } from '../../src/authority/orders/index.js';
+import type { CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { taiNs, type ClockState } from '../../src/time/types.js';
 import { recordOf } from '../../src/verify/audit-records.js';
@@ -401,4 +402,28 @@ test('the log alone gives the same doubts as the state, also across a restart', 
   const { doubts, unknownUntil } = cluster.authority.doubts();
   t.is(doubts.length, 3);
   t.deepEqual(found.recorded, { doubts, unknownUntil });
+});
+
+test('subscribers whose devices share a stolen key each hear of their own device only', (t) => {
+  const cluster = bornAt(7);
+  const first = cluster.device('tsa1');
+  cluster.order('ada', { ...registration('other'), subscriber: 's-2', spki: keyOf('tsa1') });
+  const second = cluster.authority.devices().find(({ subscriber }) => subscriber === 's-2')?.id;
+  const told = noticesIn(cluster.order('sven', revocation(first, 'tsa1')))
+    .filter((record) => record.get('kind') === 'keyCompromised')
+    .map((record) => [record.get('subscribers'), (record.get('facts') as CborMap).get('device')]);
+  t.deepEqual(told, [
+    [['s-1'], first],
+    [['s-2'], second],
+  ]);
+});
+
+test('the theft of a replaced issuing key is told to everybody, also if it puts nothing in doubt', (t) => {
+  const uses = { ...NO_USES, node: 'n1', retired: EARLIER };
+  const step = bornAt(7).order('sven', report('old', { since: taiNs(EARLIER + S), uses }));
+  const told = noticesIn(step).filter((record) => record.get('kind') === 'keyCompromised');
+  t.deepEqual(
+    told.map((record) => record.has('subscribers')),
+    [false],
+  );
 });

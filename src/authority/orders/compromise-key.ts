@@ -125,12 +125,12 @@ export const compromiseKey = orderKind(
         sites,
         subscribers: concernsAll ? [EVERYBODY] : subscribers,
       });
-      if (signs)
+      if (signs || concernsAll)
         tell(turn, {
           kind: 'keyCompromised',
           leaf,
           subscribers: 'all',
-          facts: { node: holder.id, since: since ?? undefined },
+          facts: { node: signs ? holder.id : uses?.node, since: since ?? undefined },
         });
       noteDoubts(turn, leaf);
       return accept(leaf);

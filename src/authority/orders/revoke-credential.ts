@@ -1,3 +1,4 @@
+import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { TaiNs } from '../../time/types.js';
 import { optional, orderFormat, reason, spki } from '../../verify/order-fields.js';
@@ -42,21 +43,27 @@ export const revokeCredential = orderKind(format, {
     const outcome = judgeCredential(turn, order, 'compromised', record);
     if (outcome.ok && outcome.leaf !== null) {
       refuseElsewhere(turn, order, outcome.leaf);
-      const subscribers = holdersOf(turn, order.spki);
-      tell(turn, {
-        kind: 'keyCompromised',
-        leaf: outcome.leaf,
-        subscribers,
-        facts: { device: order.device, since: order.since },
-      });
+      tellHolders(turn, order, outcome.leaf);
       noteDoubts(turn, outcome.leaf);
     }
     return outcome;
   },
 });
 
-/** Subscribers whose devices had the key. */
-const holdersOf = ({ state }: Turn, spki: Uint8Array): readonly string[] =>
-  [...state.devices.values()]
-    .filter(({ device }) => device.credentials.some((key) => equalBytes(key.spki, spki)))
-    .map(({ device }) => device.subscriber);
+/** Tells the subscribers whose devices had the key. */
+function tellHolders(turn: Turn, order: Revocation, leaf: LeafIndex): void {
+  const { devices, version } = turn.state;
+  const holders = [...devices.values()]
+    .map(({ device }) => device)
+    .filter(({ credentials }) => credentials.some((key) => equalBytes(key.spki, order.spki)));
+  const notify = (subscribers: readonly string[], device: string): void => {
+    tell(turn, { kind: 'keyCompromised', leaf, subscribers, facts: { device, since: order.since } });
+  };
+  const subscribers = holders.map(({ subscriber }) => subscriber);
+  if (version < 7) return notify(subscribers, order.device);
+  // Each notice names a device of its own reader, so that nobody learns of another subscriber's device.
+  for (const subscriber of [...new Set(subscribers)].sort()) {
+    const own = holders.filter((holder) => holder.subscriber === subscriber).map(({ id }) => id);
+    notify([subscriber], own.includes(order.device) ? order.device : (own.sort()[0] ?? order.device));
+  }
+}

@@ -74,6 +74,8 @@ interface Lane {
   /** The deferrals that were recorded in the day that began at `since`. */
   recorded: { readonly since: number; readonly count: number; readonly reply: string } | null;
   withoutFilesSince: number | null;
+  /** Since when this node cannot read the notice or the subscriber's details. */
+  unreadableSince: number | null;
 }
 
 /** The lanes of one subscriber. They are dropped when its details change. */
@@ -100,6 +102,7 @@ const newLane = (): Lane => ({
   failure: null,
   recorded: null,
   withoutFilesSince: null,
+  unreadableSince: null,
 });
 
 export class Dispatcher {
@@ -215,7 +218,7 @@ export class Dispatcher {
     const details = await this.#host.details(target.details);
     const contact = details?.contacts[target.contact];
     // Erased, or not on this node yet.
-    if (details === null || contact === undefined) return this.#awaitData(lane);
+    if (details === null || contact === undefined) return this.#awaitRecord(target, lane);
     const { way, address } = contact;
     lane.way = way;
     if (this.#countInFlight(way) > MAX_IN_FLIGHT) return;
@@ -225,7 +228,8 @@ export class Dispatcher {
     if (outage !== undefined && outage.notBefore > this.#now())
       return this.#waitOut(target, way, lane, outage);
     const letter = await this.#host.write(target.notice, details);
-    if (letter === null) return this.#awaitData(lane);
+    if (letter === null) return this.#awaitRecord(target, lane);
+    lane.unreadableSince = null;
     const files = way === 'email' ? await this.#host.files(letter, details) : [];
     if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS)
       return this.#awaitData(lane);
@@ -287,6 +291,19 @@ export class Dispatcher {
     if (today !== null && (today.reply === reply || today.count >= MAX_DEFERRALS_A_DAY)) return;
     lane.recorded = { since: today?.since ?? now, count: (today?.count ?? 0) + 1, reply };
     this.#enqueueResult(target, 'deferred', reply);
+  }
+
+  /** Nothing can be sent without the notice and the address, so their lasting absence is an alarm. */
+  #awaitRecord(target: Target, lane: Lane): void {
+    this.#awaitData(lane);
+    if (this.#now() - (lane.unreadableSince ??= this.#now()) < FILES_TIMEOUT_MS) return;
+    this.#defer(target, lane, {
+      way: lane.way ?? 'email',
+      reply: 'unreadable on the leader',
+      cause: `the leader cannot read notice ${target.notice} or the details of subscriber ${target.subscriber}; let another node lead, or enter them again with taactl subscriber set`,
+      isOperatorFault: true,
+      isAlarming: true,
+    });
   }
 
   #awaitData(lane: Lane): void {

@@ -47,11 +47,13 @@ function isBadRecipient(response: string): boolean {
   return code === undefined ? UNKNOWN_RECIPIENT.test(text) : BAD_RECIPIENT.includes(code);
 }
 
+/** The sending limit, no right to send as that address, and failed authentication: a smaller message would fare no better. */
+const ACCOUNT_FAULTS = ['5.4.5', '5.2.252', '5.7.8', '5.7.30', '5.7.57', '5.7.60', '5.7.139'];
+
 /** Whether the message may pass without its attachments: it is too large, or a content filter or an unnamed policy rejects it. */
 export function isContentRejected(error: unknown): boolean {
   const { code, response = '', responseCode = 0 } = error as SmtpError;
-  const isAboutContent = /^5\.(0\.0|2\.3|3\.4|6\.\d+|7\.[01])$/.test(enhancedCode(response) ?? '5.0.0');
-  return code === 'EMESSAGE' && responseCode >= 500 && isAboutContent;
+  return code === 'EMESSAGE' && responseCode >= 500 && !ACCOUNT_FAULTS.includes(enhancedCode(response) ?? '');
 }
 
 /** The first match names the remedy. */

@@ -32,7 +32,7 @@ function cluster(
   const notices: number[] = [];
   const deferred: string[] = [];
   let now = 0;
-  const log = { isCommitting: true, numberOffset: 0 };
+  const log = { isCommitting: true, numberOffset: 0, isReadable: true };
   const transport: Transport = {
     send: (envelope) => {
       sent.push(`${envelope.subscriber} ${envelope.letter.notice}`);
@@ -65,7 +65,7 @@ function cluster(
             language: 'ja',
             contacts: [{ way: isHook === 1 ? 'webhook' : 'email', address: 'ops@example.jp' }],
           } satisfies SubscriberDetails),
-        write: (notice) => Promise.resolve(letter(notice)),
+        write: (notice) => Promise.resolve(log.isReadable ? letter(notice) : null),
         files: () => Promise.resolve(files(now)),
         close: () => undefined,
         record: (results) => {
@@ -368,4 +368,19 @@ test('the age of the oldest waiting notice counts contacts, and not the SDK', (t
       1_000n,
     );
   t.deepEqual([ageOf([], []), ageOf([900n], [400n, 900n], [])], [0n, 600n]);
+});
+
+test('a notice that the leader cannot read raises the alarm, and is sent once it can', async (t) => {
+  const { log, deferred, sent, told, notices, open, pass } = cluster(['a'], () => delivered);
+  log.isReadable = false;
+  notices.push(5);
+  const dispatcher = open(() => true);
+  await pass(dispatcher, 60_000);
+  t.is(told.length, 0);
+  await pass(dispatcher, 600_000);
+  t.regex(told.join(), /NOTICES_WAIT/);
+  t.deepEqual(deferred, ['day 0: a 5 unreadable on the leader']);
+  log.isReadable = true;
+  await pass(dispatcher, 60_000);
+  t.deepEqual(sent, ['a 5']);
 });
