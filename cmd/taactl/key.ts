@@ -93,7 +93,13 @@ const compromise = command(
         uses,
         reason: flags.reason,
       });
-      if (flags.dryRun === true) return rehearse(flags, session, connected, steps.map((each) => ({ ...each, isRepeatable: true })));
+      if (flags.dryRun === true)
+        return rehearse(
+          flags,
+          session,
+          connected,
+          steps.map((each) => ({ ...each, isRepeatable: true })),
+        );
       const request = await requestFor(connected, key, flags, sinceText);
       const done = await carryOut(connected, steps);
       request?.write();
@@ -400,7 +406,13 @@ function tell(
                 `The earlier report stands. To change its period, run taactl doubt correct ${other.id}.`,
               ] as const,
             ]),
-        ...untold.map((device) => ['NOT TOLD', `Below state machine version 7, the subscriber of ${device} gets no notice of this. Tell it with taactl notice send.`] as const),
+        ...untold.map(
+          (device) =>
+            [
+              'NOT TOLD',
+              `Below state machine version 7, the subscriber of ${device} gets no notice of this. Tell it with taactl notice send.`,
+            ] as const,
+        ),
         ...(found?.unpublished == null ? [] : [['verifiers', found.unpublished] as const]),
         [
           'in doubt',

@@ -10,10 +10,14 @@ import { pageOf } from '../../src/compliance/core/page.js';
 import { isPaper } from '../../src/compliance/core/remedies.js';
 import { rowsOf, tasksOf } from '../../src/compliance/core/table.js';
 import { jsonOf } from '../../src/compliance/core/table-json.js';
+import { PASSED } from '../../src/register/drills.js';
 import { ELSEWHERE } from '../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../src/register/kinds.js';
 import { standingOf } from '../../src/register/standing.js';
 import { durNs, taiNs } from '../../src/time/types.js';
+import { CommonViewFiles } from '../../src/authority/common-view-files.js';
+import { orderWith } from '../authority/clock-evidence-story.js';
+import { cggtts } from '../time/transfer-files.js';
 import { keyOf, keysOf, MS, runOf, S } from '../authority/cluster.js';
 import { appoint, personKey, recoveryFile } from '../authority/people-story.js';
 import { text } from '../verify/random.js';
@@ -138,6 +142,24 @@ test('closing another incident does not settle a stolen key', async (t) => {
   t.notRegex(await story.faults('O1.4'), /a key is refused/);
 });
 
+test('dismissing the incident of a stolen key as mistaken does not settle it', async (t) => {
+  const story = new Story();
+  story.order({ command: 'compromiseKey', spki: personKey('lost'), since: null, reason: 'lost' });
+  story.close(1, 'mistaken');
+  t.regex(await story.faults('O1.4'), /amber: a key is refused/);
+  story.complete('incident');
+  t.notRegex(await story.faults('O1.4'), /a key is refused/);
+});
+
+test('a stolen key that was only refused for its device is amber until it is reported', async (t) => {
+  const story = new Story();
+  const key = { spki: keyOf('tsa'), reason: 'stolen' };
+  story.order({ command: 'revokeCredential', device: story.cluster.device('tsa'), ...key });
+  t.regex(await story.faults('O1.4'), /amber: the key of a device is refused as stolen/);
+  story.order({ command: 'compromiseKey', since: null, ...key });
+  t.notRegex(await story.faults('O1.4'), /refused as stolen/);
+});
+
 // ---- validity ------------------------------------------------------------------------------------------------------
 
 function audited(): Story {
@@ -231,6 +253,14 @@ test('a drill that failed stands as failed in the register, and one that was kil
     failed && standingOf({ ...failed, erased: [false], files: ['protocol-1.txt'] }, story.today),
     'failed',
   );
+});
+
+test('typing the reason that a drill gives does not make a failed one pass', async (t) => {
+  const story = restorable();
+  const entry = story.drill('drill-restore', 'failed');
+  story.stage(entry, 'held', { from: story.today, documents: [file('all is well')] });
+  story.close(entry, 'done', PASSED);
+  t.regex(await story.faults('O8.2'), /^red: .*failed on/);
 });
 
 test('a drill that was entered by hand is declared, not run, with a file or without', async (t) => {
@@ -500,4 +530,30 @@ test('a row is as well shown as its weakest evidence, and the three kinds are co
   t.deepEqual(['O5.2', 'O10.1', 'O3.1', 'F5'].map(basisOf), ['observed', 'signed', 'declared', null]);
   const { counts, greenByBasis } = jsonOf(table);
   t.deepEqual(greenByBasis, { observed: counts.green - 2, signed: 1, declared: 1 });
+});
+
+test('common-view data count only for their own node, while their tracks are recent, and if they agree with NICT', async (t) => {
+  const faultsAfter = async (of: string, mjd: number, tenthsOfNs: number): Promise<string> => {
+    const story = new Story();
+    const source = {
+      name: 'GNSS',
+      role: 'reference',
+      address: 'chronyd GPS',
+      authentication: 'none',
+    } as const;
+    story.report(() => ({ sources: [source] }), ['n1']);
+    const file = (laboratory: string, refSys: number) =>
+      text(cggtts('2E', laboratory, [{ satellite: 1, mjd, start: '000200', refSys }]));
+    const files = CommonViewFiles.encode({ own: file('TAA1', 0), nict: file('NICT', tenthsOfNs) });
+    t.true(
+      orderWith(story.cluster, 'ada', (details) => ({ command: 'importCommonView', of, details }), files)
+        .accepted,
+    );
+    return story.faults('T2');
+  };
+  const yesterday = 61_361;
+  t.notRegex(await faultsAfter('n1', yesterday, 125), /its reference/);
+  t.regex(await faultsAfter('n2', yesterday, 125), /amber: .*nothing in the log shows/);
+  t.regex(await faultsAfter('n1', yesterday - 60, 125), /amber: .*nothing in the log shows/);
+  t.regex(await faultsAfter('n1', yesterday, 4_000_000_000), /red: .*more than the stated accuracy/);
 });

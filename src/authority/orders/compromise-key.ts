@@ -130,7 +130,7 @@ export const compromiseKey = orderKind(
           kind: 'keyCompromised',
           leaf,
           subscribers: 'all',
-          facts: { node: signs ? holder.id : uses?.node, since: since ?? undefined },
+          facts: { node: signs ? holder.id : (uses?.node ?? undefined), since: since ?? undefined },
         });
       noteDoubts(turn, leaf);
       return accept(leaf);

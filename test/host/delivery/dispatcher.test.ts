@@ -383,4 +383,5 @@ test('a notice that the leader cannot read raises the alarm, and is sent once it
   log.isReadable = true;
   await pass(dispatcher, 60_000);
   t.deepEqual(sent, ['a 5']);
+  dispatcher.close();
 });

@@ -81,7 +81,8 @@ test('every attempt has the same Message-ID; a notice that is ordered again, or 
 
 test('files arrive as they are; those that are too large for the server are named instead', async (t) => {
   const { server, transport } = await mailServer(t);
-  server.replies['.'] = (raw) => (raw.length > 200_000 ? '554 5.2.270 Message size exceeds limit' : undefined);
+  server.replies['.'] = (raw) =>
+    raw.length > 200_000 ? '554 5.2.270 Message size exceeds limit' : undefined;
   const small = [file('a.pdf', 90_000), file('a.cbor', 10)];
   const files = [file('huge.csv', MAX_ATTACHED_BYTES), ...small, file('large.csv', 200_000)];
   t.deepEqual(await transport().send({ ...envelope, files }), {

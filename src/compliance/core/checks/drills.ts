@@ -33,7 +33,11 @@ interface Attempt {
 export function attemptsIn(history: EntryHistory): readonly Attempt[] {
   const { number: entry, steps } = history;
   const wasOpenedByDrill = steps[0].fields.documents === undefined;
-  const wasClosedByDrill = lastStepOf(history).closing?.reason === PASSED;
+  // Anybody can type the reason, so it counts only in an entry that an earlier release kept from the beginning.
+  const wasClosedByDrill =
+    wasOpenedByDrill &&
+    steps.every(({ fields }) => fields.since == null) &&
+    lastStepOf(history).closing?.reason === PASSED;
   const seen = new Set<string>();
   return steps.flatMap((step, place): readonly Attempt[] => {
     const before = seen.size;

@@ -25,9 +25,11 @@ export const sourceRoles = byReport(({ sources }) => {
 
 /** NICT publishes its data for common view every day; a TAA that relies on them imports them at least monthly. */
 const COMMON_VIEW_LASTS = 45 * DAY;
+/** Enough for daily imports of seven nodes in that time. */
+const COMMON_VIEWS = 320;
 
 /** Anybody can name a server UTC(NICT). Only its address, or a comparison with NICT's own data, shows whose it is. */
-export const referenceIsNict = byReport(({ sources }, { past, now }) => {
+export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node) => {
   const references = sources.filter(({ role }) => role === 'reference');
   const others = references.filter(({ address }) => !address.split(' ').every(isOfNict));
   const addresses = (others.length === 0 ? references : others).map(({ address }) => address).join(', ');
@@ -37,14 +39,31 @@ export const referenceIsNict = byReport(({ sources }, { past, now }) => {
       `基準時刻源は NICT のサーバ（${addresses}）です`,
       {},
     );
-  const compared = past.newest({ type: 'commonView' });
+  const compared = past.newestWhere(
+    { type: 'commonView' },
+    COMMON_VIEWS,
+    ({ fields }) => fields.text('of') === node,
+  );
   const isReceiver = others.every(({ address }) => address.startsWith('chronyd '));
-  if (isReceiver && compared !== undefined && now - compared.time <= COMMON_VIEW_LASTS)
+  // The tracks date a comparison: old files can be imported at any time.
+  if (
+    isReceiver &&
+    compared !== undefined &&
+    now - Number(compared.fields.int64('to')) <= COMMON_VIEW_LASTS
+  ) {
+    const offsetNs = compared.fields.int64('nictMinusOwnPs') / 1000n;
+    if ((offsetNs < 0n ? -offsetNs : offsetNs) > facts.policy.taaStop)
+      return red(
+        `by common view, its reference (${addresses}) differs from UTC(NICT) by more than the stated accuracy`,
+        `コモンビューの結果、基準時刻源（${addresses}）と UTC(NICT) の差が公称精度を超えています`,
+        { records: [compared], remedy: RECONFIGURE },
+      );
     return green(
       `its reference (${addresses}) is compared with UTC(NICT) by common view, imported on ${dateOf(compared.time)}`,
       `基準時刻源（${addresses}）はコモンビューで UTC(NICT) と比較しています（${dateOf(compared.time)} 取り込み）`,
       { records: [compared] },
     );
+  }
   return amber(
     `nothing in the log shows that its reference (${addresses}) gives UTC(NICT); show the examiner the contract for that line, or import common-view data for a receiver`,
     `基準時刻源（${addresses}）が UTC(NICT) であることはログから確認できません。回線の契約書を審査で示すか、受信機の場合はコモンビューのデータを取り込んでください`,

@@ -1,5 +1,7 @@
 /** Whether what went wrong was followed up: each event by an incident of its own, which people have closed. */
 
+import { hexOf } from '../../../base/bytes.js';
+import { sha256 } from '../../../base/crypto.js';
 import { DOUBTS_VERSION } from '../../../verify/doubts/causes.js';
 import { EVERYBODY } from '../../../register/entry.js';
 import { fieldsOf, lastStepOf, type EntryHistory } from '../entry-history.js';
@@ -51,8 +53,32 @@ export const explaining = (options = ''): readonly string[] => [
   closing('NUMBER'),
 ];
 
+/** The cluster saw the cause of such an incident itself, so closing it as mistaken explains nothing. */
+const isDismissed = (incident: EntryHistory): boolean =>
+  (lastStepOf(incident).closing?.outcome ?? 'done') !== 'done';
+
 const causedBy = (scene: Scene, { leaf }: PastRecord): EntryHistory | undefined =>
-  incidentsOf(scene).find(({ cause }) => cause?.leaf === leaf);
+  incidentsOf(scene).find((incident) => incident.cause?.leaf === leaf && !isDismissed(incident));
+
+/** Keys that were refused for a device as stolen, but never reported with `taactl key compromise`, which opens the incident. */
+function unreportedDeviceKeys({ past }: Scene, reported: readonly PastRecord[]): readonly Finding[] {
+  const known = new Set(reported.map(({ fields }) => hexOf(fields.bytes('spki'))));
+  return past.records({ type: 'credential' }, EVENTS).flatMap((record) => {
+    if (record.fields.text('change') !== 'compromised') return [];
+    const spki = record.fields.bytes('spki');
+    if (known.has(hexOf(spki))) return [];
+    known.add(hexOf(spki));
+    const date = dateOf(record.time);
+    return amber(
+      `the key of a device is refused as stolen since ${date}, and no incident is on record`,
+      `${date} から機器の鍵を盗難として拒否していますが、障害の記録がありません`,
+      {
+        records: [record],
+        remedy: [`taactl key compromise ${hexOf(sha256(spki)).slice(0, 16)} --reason REASON`],
+      },
+    );
+  });
+}
 
 const compromisesHandled = sinceVersion6((scene) => {
   const reported = scene.past.records({ type: 'keyCompromised' }, EVENTS);
@@ -83,6 +109,7 @@ const compromisesHandled = sinceVersion6((scene) => {
           ),
         ];
   });
+  findings.push(...unreportedDeviceKeys(scene, reported));
   if (findings.length > 0) return findings;
   return [
     green(
@@ -161,13 +188,20 @@ const doubtsKnown = sinceVersion6(({ facts, past }) => {
   ];
 });
 
-/** Open incidents with one cause; there is nothing to say while there is none. */
+/** Open or dismissed incidents with one cause; there is nothing to say while there is none. */
 const openBecause = (code: string, en: string, ja: string) =>
   sinceVersion6((scene) =>
     incidentsOf(scene)
-      .filter((incident) => incident.cause?.code === code && isOpen(incident))
-      .map((incident) => {
+      .filter((incident) => incident.cause?.code === code)
+      .flatMap((incident) => {
         const date = dateOf(incident.steps[0].time);
+        if (isDismissed(incident) && explainedAfter(scene, incident.steps[0].leaf).length === 0)
+          return amber(
+            `${en} on ${date}, and that incident was dismissed without an explanation`,
+            `${date} の${ja}について、障害の記録が説明なしに取り下げられています`,
+            { ...incidentEvidence(scene, incident), remedy: explaining() },
+          );
+        if (!isOpen(incident)) return [];
         return amber(
           `${en} on ${date}, and that incident is open`,
           `${date} の${ja}について、障害の記録が未了です`,
