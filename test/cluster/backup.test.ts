@@ -126,6 +126,8 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   for (const node of ['osaka', 'fukuoka']) ports.delete(node);
   for (const name of ['data', 'keys']) rmSync(at('nodes/tokyo', name), { recursive: true });
   cpSync(at('backup-tokyo/keys/tokyo'), at('nodes/tokyo/keys'), { recursive: true });
+  // Its configuration is made from that of tokyo, whose keys are about to become encrypted.
+  const nagoya = await newNode(cluster, 'nagoya', 'nagoya', ['tokyo']);
   const model = parse(readFileSync(at('nodes/tokyo/taad.yaml'), 'utf8')) as object;
   const keys = { directory: 'keys', passphraseFile: at('safe.pass'), tlsCertificate: 'keys/tls.crt' };
   writeFileSync(at('nodes/tokyo/taad.yaml'), stringify({ ...model, keys }));
@@ -169,7 +171,6 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   t.is(ready.status, 503);
   t.regex(await ready.text(), /SECOND_MEMBER_NEEDED/);
   t.regex((await run('status')).out, /add a second member/);
-  const nagoya = await newNode(cluster, 'nagoya', 'nagoya', ['tokyo']);
   const joining = nagoya.process();
   t.teardown(() => joining.kill());
   await until(

@@ -69,7 +69,7 @@ export class TsaRules {
     this.checks += 1;
     // A stop that is not committed yet has no number, and may be refused in the end.
     if (message.kind === 'stopOrder' && message.order !== 0)
-      this.stop = { order: message.order, reason: message.reason };
+      this.#obey({ order: message.order, reason: message.reason });
     else if (message.kind === 'stopRelease' && message.order === this.stop?.order) this.#drop();
     else if (message.kind === 'welcome') this.#welcomed(message);
     else if (message.kind === 'outcome' && message.receipt.length > 0) this.#certified(message);
@@ -88,8 +88,14 @@ export class TsaRules {
       'HeldUntilReleased',
       () => `${this.name} is welcomed, but nobody has signed for it`,
     );
-    if (stop !== null) this.stop = stop;
+    if (stop !== null) this.#obey(stop);
     else if (this.sdk === 'released' || released?.order === this.stop?.order) this.#drop();
+  }
+
+  /** An older stop does not stand for a newer one. A node cannot know that of an SDK that does not report its stop. */
+  #obey(stop: StopOrderMessage): void {
+    if (this.sdk === 'reporting' && numberOf(stop.reason) < numberOf(this.stop?.reason ?? '')) this.#drop();
+    this.stop = stop;
   }
 
   /** StopEndsByRelease: a TSA drops a stop only after people have signed a release that is newer. */

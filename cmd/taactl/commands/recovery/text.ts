@@ -1,5 +1,6 @@
 /** The findings about a recovery, for people and as JSON. */
 
+import { NS_PER_S, taiNs, type TaiNs } from '../../../../src/time/types.js';
 import { fingerprintOf } from '../../answers.js';
 import { utc } from '../../durations.js';
 import type { Json } from '../../output.js';
@@ -9,8 +10,11 @@ import type { DeviceFindings, Findings } from './findings.js';
 /** As `taactl key compromise` takes it. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
 
+const second = (time: TaiNs): string => utc(time).replace(/\.\d+/, '');
+
+/** Rounded outwards. */
 export const lostPeriod = ({ recovery }: Findings): string =>
-  `from ${utc(recovery.lostFrom)} until ${utc(recovery.at)}`;
+  `from ${second(recovery.lostFrom)} until ${second(taiNs(recovery.at + NS_PER_S - 1n))}`;
 
 /** Made of nothing that the device said: it is printed as part of a command. */
 export const reasonToStopAgain = ({ lostStop }: DeviceFindings): string =>
@@ -108,8 +112,8 @@ function foundOf({ report, lostStop, lostAudits }: DeviceFindings): string {
   const { count, first, last, lastAt, restrictions } = lostAudits;
   found.push(
     count === 1
-      ? `lost receipt of audit ${last} at ${utc(lastAt)}`
-      : `${count} lost receipts, audits ${first} to ${last}, the last at ${utc(lastAt)}`,
+      ? `lost receipt of audit ${last} at ${second(lastAt)}`
+      : `${count} lost receipts, audits ${first} to ${last}, the last at ${second(lastAt)}`,
   );
   if (restrictions > 0) found.push(`LOST STOPS, RELEASES OR REFUSED KEYS: ${restrictions}`);
   return found.join('; ');
