@@ -36,6 +36,8 @@ export class Faults {
   readonly #context: FaultContext;
   /** What still has to be undone. */
   readonly #active = new Set<() => void>();
+  /** The usual rate, and then that of each burst under way. Bursts overlap, and the last one to end must restore the usual rate. */
+  readonly #rates = { loss: [] as number[], duplication: [] as number[] };
   #healed = false;
   /** How long a node that dies stays away, by node; set by the fault that killed it. */
   readonly #absence = new Map<SimulatedNode, number>();
@@ -213,10 +215,13 @@ export class Faults {
 
   #burst(what: 'loss' | 'duplication', share: number, ms: number): void {
     const { network } = this.#context;
-    const before = network.faults[what];
+    const rates = this.#rates[what];
+    if (rates.length <= 1) rates[0] = network.faults[what];
+    rates.push(share);
     network.faults = { ...network.faults, [what]: share };
     this.#for(ms, () => {
-      network.faults = { ...network.faults, [what]: before };
+      rates.splice(rates.lastIndexOf(share), 1);
+      network.faults = { ...network.faults, [what]: rates.at(-1) };
     });
   }
 

@@ -19,6 +19,10 @@ test('a certificate was sent before the second member was attested, and did not 
   t.is(runWorld(describeRecovery(4)).violation, null);
 });
 
+test('two bursts of loss that overlapped never ended, and a new member took too long (seed 2000125)', (t) => {
+  t.is(runWorld(describeSeed(2000125)).violation, null);
+});
+
 test('a new member got no snapshot from a survivor that the genesis does not name (seed 121)', (t) => {
   t.is(runWorld(describeRecovery(121)).violation, null);
 });
