@@ -122,12 +122,12 @@ const cryptoDoor = 'src/base/crypto.ts';
 
 const folderOf = (room) => (room === 'cmd' ? 'cmd' : `src/${room}`);
 
-/** Relative imports that leave this room for one that is not listed. No folder inside a room has the name of a room. */
+/** Relative imports that leave this room for one that is not listed. No folder inside a room of `src` has the name of a room. */
 function importPatterns(room) {
   const forbidden = Object.keys(rooms).filter((other) => other !== room && !rooms[room].includes(other));
   return [
     {
-      regex: `^(\\.\\./)+(src/)?(${forbidden.join('|')})/`,
+      regex: `^(\\.\\./)+${room === 'cmd' ? 'src/' : ''}(${forbidden.join('|')})/`,
       message: `${folderOf(room)} may import only: ${rooms[room].join(', ')}`,
     },
   ];

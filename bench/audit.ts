@@ -13,7 +13,7 @@ import type * as LabModule from '../src/lab/lab-cluster.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import type { Holder } from '../src/lab/cluster-files.js';
 import type { CborMap, CborValue } from '../src/base/cbor.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certificate-bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../src/base/crypto.js';
 import { verifyGenesis } from '../src/verify/genesis.js';
 import { registerMany } from '../test/crowd/crowd.js';

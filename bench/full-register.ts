@@ -7,7 +7,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAX_OPENED } from '../src/authority/orders/open-entry.js';
-import type { NewEntry } from '../src/authority/register.js';
+import type { NewEntry } from '../src/authority/entries/register.js';
 import { hexOf } from '../src/base/bytes.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { documentOf } from '../src/operator/documents.js';

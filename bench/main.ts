@@ -4,7 +4,7 @@
  */
 
 import { setFlagsFromString } from 'node:v8';
-import { messageFlags } from '../src/host/collector.js';
+import { messageFlags } from '../src/host/process/gc-flags.js';
 import { audit } from './audit.js';
 import { beside } from './beside.js';
 import { clock } from './clock.js';
@@ -43,7 +43,7 @@ const usage = `usage: npm run bench -- NAME [OPTION …]; NAME is one of ${Objec
 /**
  * The load generator shares the processors with what it measures. Messages are outside V8's heap but count against it: by
  * default, a third of the generator's time went into full collections of a heap in which nothing had changed. The nodes use the
- * same setting; see src/host/collector.ts.
+ * same setting; see src/host/process/gc-flags.ts.
  */
 for (const flag of messageFlags(process.versions.node)) setFlagsFromString(flag);
 

@@ -10,7 +10,7 @@ import { isMainThread } from 'node:worker_threads';
 import type { ClusterFacts } from '../src/compliance/core/cluster-facts.js';
 import { schemes } from '../src/compliance/core/schemes/index.js';
 import { gatherTable } from '../src/compliance/gather.js';
-import { ReportRenderer } from '../src/host/report-renderer.js';
+import { ReportRenderer } from '../src/host/reporting/report-renderer.js';
 import { deriveReport } from '../src/report/derive.js';
 import { withoutNames } from '../src/report/rendering/names.js';
 import { MonthDirectory } from './month-directory.js';

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TILE_WIDTH } from '../src/audit/tiles.js';
-import { decodeCommand } from '../src/authority/commands.js';
+import { decodeCommand } from '../src/authority/commands/commands.js';
 import { SUPPORTED_VERSION } from '../src/authority/state.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import type { Entry } from '../src/raft/types.js';

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /** The operator's and auditor's program: `taactl --help`. */
 
-import { packageVersion } from '../src/host/version.js';
-import type { exitCodes } from './taactl/outcome.js';
+import { packageVersion } from '../src/host/process/version.js';
+import type { exitCodes } from './taactl/cli/outcome.js';
 import type * as Program from './taactl/program.js';
 
 const USAGE: typeof exitCodes.usage = 2;

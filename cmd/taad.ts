@@ -9,8 +9,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { findPackageRoot } from '../src/files/package-root.js';
-import { operatorMessage, stackOf } from '../src/host/failure.js';
-import { packageVersion } from '../src/host/version.js';
+import { operatorMessage, stackOf } from '../src/host/process/failure.js';
+import { packageVersion } from '../src/host/process/version.js';
 import { parsed, usageError } from './taad/options.js';
 import type * as Run from './taad/run.js';
 
@@ -86,17 +86,17 @@ async function main(): Promise<void> {
   } else if (command === 'move-ledger') {
     if (config === undefined || recovery !== undefined)
       throw usageError('give taad move-ledger --config FILE');
-    const { moveNodeLedger } = await import('../src/host/move-ledger.js');
+    const { moveNodeLedger } = await import('../src/host/backup/move-ledger.js');
     process.stdout.write(await moveNodeLedger(config, (line) => process.stdout.write(line)));
   } else if (command === 'recover' && config !== undefined) {
-    const { recover, recoveryOutline } = await import('../src/host/recover.js');
+    const { recover, recoveryOutline } = await import('../src/host/backup/recover.js');
     process.stdout.write(
       await (recovery === undefined ? recoveryOutline(config) : recover(config, recovery)),
     );
   } else if (command === 'recover' || recovery !== undefined) {
     throw usageError('give taad recover --config FILE, and --recovery FILE to carry it out');
   } else if (checked !== undefined) {
-    const { checkConfiguration } = await import('../src/host/check.js');
+    const { checkConfiguration } = await import('../src/host/config/check.js');
     process.stdout.write(await checkConfiguration(checked));
   } else if (config !== undefined) {
     // The same program in fewer files, made by scripts/join-programs.js.

@@ -66,7 +66,7 @@ async function metrics() {
   });
   return `# Metrics
 
-${made('src/host/metrics.ts')}
+${made('src/host/metrics/index.ts')}
 
 The metrics listener serves these as \`/metrics\` in the text format of Prometheus, with the usual metrics of a Node.js process. Names end with
 their unit, if there is one; those with \`_total\` are counters from the start of the process, the others gauges, unless the text says

@@ -1,33 +1,33 @@
 /** The commands of taactl by their first word. Loading all of them takes longer than most of them run. */
 
-import type { Command } from './options.js';
+import type { Command } from './cli/options.js';
 
 /** In the order of --help. */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
-  status: async () => (await import('./status.js')).statusCommand,
-  console: async () => (await import('./console.js')).consoleCommand,
-  node: async () => (await import('./node.js')).nodeCommands,
-  clock: async () => (await import('./clock.js')).clockCommands,
-  client: async () => (await import('./client.js')).clientCommands,
-  subscriber: async () => (await import('./subscriber.js')).subscriberCommands,
-  notice: async () => (await import('./notice.js')).noticeCommands,
-  policy: async () => (await import('./policy.js')).policyCommands,
-  person: async () => (await import('./person.js')).personCommands,
-  key: async () => (await import('./key.js')).keyCommands,
-  doubt: async () => (await import('./doubt.js')).doubtCommands,
-  approval: async () => (await import('./approval.js')).approvalCommands,
-  service: async () => (await import('./service.js')).serviceCommands,
-  register: async () => (await import('./register.js')).registerCommands,
-  document: async () => (await import('./document.js')).documentCommands,
-  practice: async () => (await import('./practice.js')).practiceCommands,
-  compliance: async () => (await import('./compliance.js')).complianceCommands,
-  recovery: async () => (await import('./recovery.js')).recoveryCommands,
-  drill: async () => (await import('./drill.js')).drillCommands,
-  report: async () => (await import('./report.js')).reportCommands,
-  audit: async () => (await import('./audit.js')).auditCommands,
-  cert: async () => (await import('./cert.js')).certCommands,
-  ca: async () => (await import('./ca.js')).caCommands,
-  completion: async () => (await import('./completion.js')).completionCommand,
+  status: async () => (await import('./commands/status.js')).statusCommand,
+  console: async () => (await import('./commands/console/index.js')).consoleCommand,
+  node: async () => (await import('./commands/node/index.js')).nodeCommands,
+  clock: async () => (await import('./commands/clock/index.js')).clockCommands,
+  client: async () => (await import('./commands/client/index.js')).clientCommands,
+  subscriber: async () => (await import('./commands/subscriber.js')).subscriberCommands,
+  notice: async () => (await import('./commands/notice/index.js')).noticeCommands,
+  policy: async () => (await import('./commands/policy/index.js')).policyCommands,
+  person: async () => (await import('./commands/person.js')).personCommands,
+  key: async () => (await import('./commands/key/index.js')).keyCommands,
+  doubt: async () => (await import('./commands/doubt/index.js')).doubtCommands,
+  approval: async () => (await import('./commands/approval/index.js')).approvalCommands,
+  service: async () => (await import('./commands/service/index.js')).serviceCommands,
+  register: async () => (await import('./commands/register/index.js')).registerCommands,
+  document: async () => (await import('./commands/document.js')).documentCommands,
+  practice: async () => (await import('./commands/practice/index.js')).practiceCommands,
+  compliance: async () => (await import('./commands/compliance/index.js')).complianceCommands,
+  recovery: async () => (await import('./commands/recovery/index.js')).recoveryCommands,
+  drill: async () => (await import('./commands/drill/index.js')).drillCommands,
+  report: async () => (await import('./commands/report/index.js')).reportCommands,
+  audit: async () => (await import('./commands/audit/index.js')).auditCommands,
+  cert: async () => (await import('./commands/cert/index.js')).certCommands,
+  ca: async () => (await import('./commands/ca.js')).caCommands,
+  completion: async () => (await import('./commands/completion/index.js')).completionCommand,
 };
 
 export const isCommandName = (word: string): boolean => Object.hasOwn(loaders, word);

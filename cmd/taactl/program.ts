@@ -7,10 +7,10 @@ import yargs from 'yargs';
 import type { Argv } from 'yargs';
 import { safeLines, safeText } from '../../src/base/safe-text.js';
 import { loadCommands } from './commands.js';
-import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './modes.js';
-import type { Command } from './options.js';
-import { exitCodeOf, exitCodes, messageOf, usageError } from './outcome.js';
-import { globalOptions, type Session, type Surroundings } from './settings.js';
+import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
+import type { Command } from './cli/options.js';
+import { exitCodeOf, exitCodes, messageOf, usageError } from './cli/outcome.js';
+import { globalOptions, type Session, type Surroundings } from './cli/settings.js';
 import { commandLine } from './words.js';
 
 export interface ProgramOptions {
@@ -117,7 +117,7 @@ export function runTaactl(options: ProgramOptions, surroundings: Surroundings): 
     const isWatched =
       isWatchable(line.words) && line.args.includes('--watch') && !line.args.includes('--help');
     if (!isWatched) return run(surroundings);
-    const { watch } = await import('./watch.js');
+    const { watch } = await import('./cli/watch.js');
     return watch((given) => reported(given, () => run(given)), surroundings);
   });
 }

@@ -1,8 +1,8 @@
 /** `taad backup` and `taad restore`: their options, and what they print. */
 
 import { constants, setPriority } from 'node:os';
-import { backUp, type Telling } from '../../src/host/backup.js';
-import { restore } from '../../src/host/restore.js';
+import { backUp, type Telling } from '../../src/host/backup/index.js';
+import { restore } from '../../src/host/backup/restore.js';
 import { parsed, usageError } from './options.js';
 
 const TELL_MS = 5_000;

@@ -2,13 +2,13 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { collectorFlags } from '../../src/host/collector.js';
-import { readConfig } from '../../src/host/config.js';
+import { collectorFlags } from '../../src/host/process/gc-flags.js';
+import { readConfig } from '../../src/host/config/index.js';
 import type { Daemon } from '../../src/host/daemon.js';
-import { operatorMessage, stackOf, startFailure } from '../../src/host/failure.js';
-import { journalLine, leadsToJournald, type JournalEntry } from '../../src/host/journal.js';
-import { LastEnd } from '../../src/host/last-end.js';
-import { preferThisSession } from '../../src/host/processor-share.js';
+import { operatorMessage, stackOf, startFailure } from '../../src/host/process/failure.js';
+import { journalLine, leadsToJournald, type JournalEntry } from '../../src/host/process/logger.js';
+import { LastEnd } from '../../src/host/process/last-exit.js';
+import { preferThisSession } from '../../src/host/process/cpu-priority.js';
 import { endProcess } from '../../src/store/index.js';
 
 const isJournald = leadsToJournald(1, process.env['JOURNAL_STREAM']);

@@ -21,7 +21,7 @@ const deployed = ({ root }, name) => readFileSync(join(root, HOME, 'deploy', nam
 const ask = ({ root }, name, ...args) => run(join(root, NODE), [join(root, 'usr/bin', name), ...args]);
 
 async function addHelp(program) {
-  const { describeProgram } = await import('../../dist/cmd/taactl/description.js');
+  const { describeProgram } = await import('../../dist/cmd/taactl/commands/completion/description.js');
   const pages = [
     taadPage(ask(program, 'taad', '--help'), program),
     ...taactlPages(await describeProgram(), ask(program, 'taactl', '--help'), program),

@@ -119,7 +119,7 @@ function commandPage(group, release) {
   });
 }
 
-/** One page for the program, and one for each of its first words. @param program see cmd/taactl/description.ts */
+/** One page for the program, and one for each of its first words. @param program see cmd/taactl/commands/completion/description.ts */
 export function taactlPages(program, help, release) {
   const [, exitCodes] = /^Exit codes: (.*)/ms.exec(help) ?? [];
   if (exitCodes === undefined) throw new Error('taactl --help no longer ends with the exit codes');

@@ -9,7 +9,7 @@
 
 import { concat, equalBytes } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
-import { HASH_BYTES } from '../verify/merkle.js';
+import { HASH_BYTES } from '../verify/log/merkle.js';
 import type { Ledger } from './ledger.js';
 import type { FillPosition } from './storage.js';
 import { wrongLeaf } from './tile-reader.js';

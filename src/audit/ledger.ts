@@ -8,7 +8,7 @@
  */
 
 import { concat, equalBytes } from '../base/bytes.js';
-import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../verify/merkle.js';
+import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../verify/log/merkle.js';
 import { LedgerError } from './errors.js';
 import { assemble, consistencySteps, cover, inclusionSteps, type ProofStep } from './proofs.js';
 import type { LedgerImage, LedgerWrites } from './storage.js';

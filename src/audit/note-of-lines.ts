@@ -1,6 +1,6 @@
 /** The note of a checkpoint, from verified lines of nodes. */
 
-import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
@@ -8,8 +8,8 @@ import {
   possibleMeasurers,
   publicationFaults,
   type Checkpoint,
-} from '../verify/checkpoint.js';
-import { formatNote, type NoteSignature } from '../verify/note.js';
+} from '../verify/log/checkpoint.js';
+import { formatNote, type NoteSignature } from '../verify/log/note.js';
 import type { ValidLines } from './peer-lines.js';
 
 /** Whether these lines publish a checkpoint, whoever of the nodes measured. */

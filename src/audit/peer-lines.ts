@@ -4,8 +4,8 @@
  */
 
 import { equalBytes } from '../base/bytes.js';
-import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../verify/checkpoint-policy.js';
-import { verifyCosignature, verifyPlain, type Checkpoint } from '../verify/checkpoint.js';
+import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../verify/log/checkpoint-policy.js';
+import { verifyCosignature, verifyPlain, type Checkpoint } from '../verify/log/checkpoint.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import type { SignedHead } from './lines.js';
 import type { TreeHead, TreeSize } from './types.js';

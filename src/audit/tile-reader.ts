@@ -5,7 +5,7 @@
  */
 
 import { equalBytes } from '../base/bytes.js';
-import { HASH_BYTES, leafHash } from '../verify/merkle.js';
+import { HASH_BYTES, leafHash } from '../verify/log/merkle.js';
 import { LedgerError } from './errors.js';
 import type { NodeRef } from './proofs.js';
 import { Recent } from './recent.js';

@@ -2,7 +2,7 @@
 
 import type { TreeHead } from '../audit/types.js';
 import { hexOf } from '../base/bytes.js';
-import type { RecordChecks, RecordCounts } from './record-checks.js';
+import type { RecordChecks, RecordCounts } from './checks/record-checks.js';
 
 /** `intact`: everything was there and is in order. `incomplete`: what was there is in order. */
 export type AuditVerdict = 'intact' | 'incomplete' | 'damaged';

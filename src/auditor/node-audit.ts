@@ -8,11 +8,11 @@ import { checkBody } from '../audit/fill.js';
 import { TreeEdge } from '../audit/tree.js';
 import type { TreeHead } from '../audit/types.js';
 import { equalBytes } from '../base/bytes.js';
-import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
-import { verifyCheckpoint, type Checkpoint } from '../verify/checkpoint.js';
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
+import { verifyCheckpoint, type Checkpoint } from '../verify/log/checkpoint.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Genesis } from '../verify/genesis.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../verify/merkle.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '../verify/log/merkle.js';
 import { RpcError } from '../wire/rpc-error.js';
 import {
   bodiesLeftOut,
@@ -24,11 +24,11 @@ import {
   type AuditFinding,
   type AuditReport,
 } from './audit-report.js';
-import { KeptCheckpoints, type KeptCheckpoint } from './kept-checkpoints.js';
+import { KeptCheckpoints, type KeptCheckpoint } from './checks/kept-checkpoints.js';
 import type { LogReader } from '../operator/log-reader.js';
 import { membersOf } from '../operator/members-of.js';
 import type { TellProgress } from './progress.js';
-import { RecordChecks } from './record-checks.js';
+import { RecordChecks } from './checks/record-checks.js';
 
 /** What a node shows of its log. */
 export type ShownLog = Pick<

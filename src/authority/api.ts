@@ -1,24 +1,24 @@
 /** The interface of the replicated state machine. Implemented in ./authority.ts, driven by src/node. */
 
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
-import type { LastBackup } from './backups.js';
-import type { OrderCommand } from './commands.js';
-import type { Interruption } from './service.js';
+import type { LastBackup } from './members/backups.js';
+import type { OrderCommand } from './commands/commands.js';
+import type { Interruption } from './subscribers/interruptions.js';
 import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
 import type { ClockReleased } from './state.js';
-import type { NoticeKind } from './notice-kinds.js';
-import type { Language } from './subscriber-details.js';
-import type { Notice } from './outbox.js';
-import type { Mailbox, SubscriberState } from './subscribers.js';
+import type { NoticeKind } from './subscribers/notice-kinds.js';
+import type { Language } from './subscribers/details.js';
+import type { Notice } from './subscribers/outbox.js';
+import type { Mailbox, SubscriberState } from './subscribers/subscribers.js';
 import type { TaiInterval, TaiNs } from '../time/types.js';
-import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
-import type { MembershipStep } from '../verify/membership-chain.js';
-import type { FormerMember, Member, Membership } from '../verify/membership.js';
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
+import type { MembershipStep } from '../verify/members/membership-chain.js';
+import type { FormerMember, Member, Membership } from '../verify/members/membership.js';
 import type { RecoveryView } from './recovery/history.js';
-import type { RegisterState } from './register-state.js';
+import type { RegisterState } from './entries/register-state.js';
 import type { DoubtState } from './doubts.js';
-import type { ReportsState } from './reports.js';
-import type { People } from '../verify/people.js';
+import type { ReportsState } from './subscribers/reports.js';
+import type { People } from '../verify/members/people.js';
 import type {
   ApprovedLeap,
   Audit,

@@ -13,13 +13,13 @@
 import type { LeafIndex } from '../audit/types.js';
 import { NS_PER_S, type TaiInterval } from '../time/types.js';
 import { sha256 } from '../base/crypto.js';
-import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
-import type { People } from '../verify/people.js';
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
+import type { People } from '../verify/members/people.js';
 import type { Genesis } from '../verify/genesis.js';
-import type { MembershipStep } from '../verify/membership-chain.js';
+import type { MembershipStep } from '../verify/members/membership-chain.js';
 import type { Applied, AppliedEntry, Authority, MembershipView, WaitingView } from './api.js';
-import { auditOfRequest, contentToCertify, expireAudits, judgeFor } from './audits.js';
-import { stateDigest } from './nodes.js';
+import { auditOfRequest, contentToCertify, expireAudits, judgeFor } from './audits/apply.js';
+import { stateDigest } from './members/nodes.js';
 import {
   decodeCommand,
   isDelayable,
@@ -29,30 +29,30 @@ import {
   type DecodedCommand,
   type OrderCommand,
   type UnreadableCommand,
-} from './commands.js';
-import { bornState } from './birth.js';
-import { closeMinute } from './denials.js';
-import { dispatch, isMember } from './dispatch.js';
-import { applyConfiguration } from './member-changes.js';
-import { isSpent } from './spent-keys.js';
-import { everMember, knownMember, memberInForce, policyAt, stepsAt, viewOf } from './members.js';
+} from './commands/commands.js';
+import { bornState } from './genesis-state.js';
+import { closeMinute } from './commands/denials.js';
+import { dispatch, isMember } from './commands/dispatch.js';
+import { applyConfiguration } from './members/member-changes.js';
+import { isSpent } from './members/revoked-keys.js';
+import { everMember, knownMember, memberInForce, policyAt, stepsAt, viewOf } from './members/members.js';
 import type { Audit, Device, Judgement, MeasurementFacts } from './model.js';
 import { recoveriesIn, unenforcedRecovery } from './recovery/history.js';
 import { noticeNumber } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal, type RefusalReason } from './refusals.js';
-import { areSealedBy, isSealedBy, isSealedLately, needsSeal, openTogether, type Together } from './seal.js';
-import { orderedStop } from './signed-orders.js';
+import { areSealedBy, isSealedBy, isSealedLately, needsSeal, openTogether, type Together } from './commands/seal.js';
+import { orderedStop } from './approval/signed-orders.js';
 import { decodeState, encodeState } from './state-image.js';
 import { newerVersion } from './errors.js';
-import { followInterruptions, nextInterruption } from './service.js';
+import { followInterruptions, nextInterruption } from './subscribers/interruptions.js';
 import { findAudit, isOnRecord, pendingOf, policyFor, putOnRecord, type State } from './state.js';
-import { newestNotices, textKey } from './outbox.js';
+import { newestNotices, textKey } from './subscribers/outbox.js';
 import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-run.js';
-import { mailboxOf } from './subscribers.js';
-import { RecordTooLong, Turn, type AuthorityDeps } from './turn.js';
-import { approvesEndedOrder, waitingAfter, waitingIn } from './waiting-view.js';
+import { mailboxOf } from './subscribers/subscribers.js';
+import { RecordTooLong, Turn, type AuthorityDeps } from './apply-context.js';
+import { approvesEndedOrder, waitingAfter, waitingIn } from './approval/waiting-view.js';
 
-export type { AuthorityDeps } from './turn.js';
+export type { AuthorityDeps } from './apply-context.js';
 
 /**
  * The shortest time between two checkpoint boundaries that laboratory records make. Each boundary costs every node a

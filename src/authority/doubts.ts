@@ -10,7 +10,7 @@ import type { CborObject } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
-import { recordOf } from '../verify/audit-records.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import {
   DOUBTS_VERSION,
   doubtsAfter,
@@ -21,9 +21,9 @@ import {
 import { doubtBody, isWithdrawn, readDoubt, type Doubt } from '../verify/doubts/doubt.js';
 import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
 import { tellOfDoubt } from './concerns/doubt-notices.js';
-import { memberInForce } from './members.js';
+import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
-import type { Turn } from './turn.js';
+import type { Turn } from './apply-context.js';
 
 const DAY = 86_400n * NS_PER_S;
 /** Cosigners' time-stamps are whole seconds, so a younger root would give no later date. */

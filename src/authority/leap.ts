@@ -4,8 +4,8 @@
  */
 
 import { accept, type CommandOutcome } from './refusals.js';
-import type { Testimony } from './testimony.js';
-import type { Turn } from './turn.js';
+import type { Testimony } from './commands/node-commands.js';
+import type { Turn } from './apply-context.js';
 
 export function leapCheck(turn: Turn, check: Extract<Testimony, { kind: 'leapCheck' }>): CommandOutcome {
   const approved = turn.state.leap.table;

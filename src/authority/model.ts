@@ -4,9 +4,9 @@
  */
 
 import type { DrillDays } from '../register/drills.js';
-import type { PersonRole } from '../verify/person-orders.js';
+import type { PersonRole } from '../verify/members/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
-import type { ConfirmedBy } from '../verify/confirmation.js';
+import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
 import type { LeafIndex } from '../audit/types.js';
 
 /** Audit policy of a device. All lengths in nanoseconds. */
@@ -209,7 +209,7 @@ export interface Stop {
   readonly leaf: LeafIndex;
   readonly reason: string;
   readonly acknowledgedLeaf: LeafIndex | null;
-  /** The interruption of the service that stopped the device (./service.ts). */
+  /** The interruption of the service that stopped the device (./subscribers/interruptions.ts). */
   readonly service?: LeafIndex | undefined;
   /** The recovery whose hold this stop stands for (./recovery/hold.ts). */
   readonly recovery?: LeafIndex | undefined;

@@ -10,7 +10,7 @@ import { isOid } from '../base/der.js';
 import { taaOids } from '../base/oids.js';
 import { DRILL_DAYS, drills, type DrillDays } from '../register/drills.js';
 import { AuthorityError } from './errors.js';
-import { personRoles } from '../verify/person-orders.js';
+import { personRoles } from '../verify/members/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from './model.js';
 
 const DAY = 86_400n * NS_PER_S;

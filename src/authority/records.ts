@@ -8,7 +8,7 @@
  */
 
 import type { TaiNs } from '../time/types.js';
-import { RECORD_VERSION } from '../verify/audit-records.js';
+import { RECORD_VERSION } from '../verify/log/audit-records.js';
 import { concat } from '../base/bytes.js';
 import { encode, type CborInput } from '../base/cbor.js';
 import { sha256 } from '../base/crypto.js';

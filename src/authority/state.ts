@@ -8,19 +8,19 @@
 import type { TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
-import type { Backups } from './backups.js';
+import type { Backups } from './members/backups.js';
 import type { DoubtState } from './doubts.js';
-import type { MembersState } from './members.js';
+import type { MembersState } from './members/members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
-import type { Outbox } from './outbox.js';
-import type { PeopleState } from './people.js';
+import type { Outbox } from './subscribers/outbox.js';
+import type { PeopleState } from './members/people.js';
 import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
-import type { RegisterState } from './register-state.js';
-import type { ReportsState } from './reports.js';
-import type { SpentKeys } from './spent-keys.js';
-import { SEAL_LASTS } from './seal.js';
-import type { Interruption } from './service.js';
+import type { RegisterState } from './entries/register-state.js';
+import type { ReportsState } from './subscribers/reports.js';
+import type { SpentKeys } from './members/revoked-keys.js';
+import { SEAL_LASTS } from './commands/seal.js';
+import type { Interruption } from './subscribers/interruptions.js';
 
 /** The state machine versions that this program can apply. What the newest one changes stands where the code compares `version` with it. */
 export const OLDEST_VERSION = 5;

@@ -1,7 +1,7 @@
 /** Probes for interruptions of the host that the monotonic clock does not show. Injected, so that tests can simulate them. */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
-import { DisruptionMarker, VMCLOCK_HEAD_BYTES, parseVmClock } from './core/vmclock.js';
+import { DisruptionMarker, VMCLOCK_HEAD_BYTES, parseVmClock } from './core/packets/vmclock.js';
 import { suspendProbe, wallProbe } from './monotonic.js';
 
 export interface HostProbes {

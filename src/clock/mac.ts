@@ -4,7 +4,7 @@
  */
 
 import { createCipheriv, timingSafeEqual } from 'node:crypto';
-import type { NtpMac } from './core/ntp-packet.js';
+import type { NtpMac } from './core/packets/ntp-packet.js';
 
 /** A symmetric key shared with one server. */
 export interface NtpKey {

@@ -22,7 +22,7 @@ import {
   encodePeerPacket,
   type PeerPacket,
   type PeerStamp,
-} from './core/peer-packet.js';
+} from './core/packets/peer-packet.js';
 import type { PeerExchange } from './core/peer-relation.js';
 import type { MonoNs } from '../time/types.js';
 import { aesCmac } from './mac.js';

@@ -1,6 +1,6 @@
 /** How requests to a source are authenticated: not at all, with a shared AES-CMAC key, or with NTS (nts/session.ts). */
 
-import { appendMac, decodeNtp } from './core/ntp-packet.js';
+import { appendMac, decodeNtp } from './core/packets/ntp-packet.js';
 import type { Exchange } from './core/verdict.js';
 import { macIsGood, makeMac, type NtpKey } from './mac.js';
 

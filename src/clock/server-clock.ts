@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
-import { decodeNtp, encodeRequest, MODE_SERVER, posixNsFromNtp } from './core/ntp-packet.js';
+import { decodeNtp, encodeRequest, MODE_SERVER, posixNsFromNtp } from './core/packets/ntp-packet.js';
 
 const PATIENCE_MS = 2_000;
 const ATTEMPTS = 3;

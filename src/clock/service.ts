@@ -21,7 +21,7 @@ import {
   type ClockProfile,
   type ProfileName,
 } from './core/profile.js';
-import { effectiveTable, withEarlier, type LeapKnowledge } from './core/leap-policy.js';
+import { effectiveTable, withEarlier, type LeapKnowledge } from './core/leap/leap-policy.js';
 import { ClockConfigError, ClockError } from './errors.js';
 import type { NtpKey } from './mac.js';
 import { MemoryWriter, loadMemory, readOscillatorIdentity, type LoadedMemory } from './memory-file.js';

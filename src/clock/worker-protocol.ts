@@ -2,9 +2,9 @@
 
 import type { DisciplineStatus } from './core/discipline.js';
 import type { ClockInput, WithoutMoment } from './core/inputs.js';
-import type { SourceConfig } from './core/source.js';
+import type { SourceConfig } from './core/sources/source.js';
 import type { ClockEvent } from './core/events.js';
-import type { LeapKnowledge } from './core/leap-policy.js';
+import type { LeapKnowledge } from './core/leap/leap-policy.js';
 import type { ClockMemory } from './core/memory.js';
 import type { WatchedPeer } from './core/peers.js';
 import type { ClockProfile } from './core/profile.js';

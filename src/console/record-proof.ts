@@ -5,7 +5,7 @@ import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { membersOf } from '../operator/members-of.js';
 import { GenesisError, verifyGenesis } from '../verify/genesis.js';
-import { verifyLeaves } from '../verify/receipt.js';
+import { verifyLeaves } from '../verify/log/receipt.js';
 import type { Proof, ProofVerdict } from './view/log/api.js';
 
 const binary = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array(0);

@@ -6,10 +6,10 @@
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/types.js';
 import { CborError, type CborMap, type CborValue } from '../base/cbor.js';
 import { CborReader, isMap } from '../base/cbor-reader.js';
-import { verdicts, type StatementVerdict } from '../verify/statement-facts.js';
-import { recordOf } from '../verify/audit-records.js';
+import { verdicts, type StatementVerdict } from '../verify/certificate/statement-facts.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import type { AuditSample } from '../authority/model.js';
-import { bestSample, measuredAt } from '../authority/verdict.js';
+import { bestSample, measuredAt } from '../authority/audits/verdict.js';
 
 /** What became of an audit that was passed. */
 export type AuditEnd =

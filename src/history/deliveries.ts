@@ -3,7 +3,7 @@
  * settles a notice that was refused, or has lapsed, in the same way as one that was delivered.
  */
 
-import { noticeOutcomes } from '../authority/testimony.js';
+import { noticeOutcomes } from '../authority/commands/node-commands.js';
 import { hexOf } from '../base/bytes.js';
 import type { CborReader } from '../base/cbor-reader.js';
 

@@ -3,7 +3,7 @@
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, type CborReader } from '../base/cbor-reader.js';
 import { durNs } from '../time/types.js';
-import { verdicts } from '../verify/statement-facts.js';
+import { verdicts } from '../verify/certificate/statement-facts.js';
 import type { InCommon, Terms } from './audit-table.js';
 import type { Period } from './stretch.js';
 

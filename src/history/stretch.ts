@@ -5,7 +5,7 @@
 
 import type { CborMap } from '../base/cbor.js';
 import { Picker, Repetitions } from '../base/cbor-pick.js';
-import { leafHash } from '../verify/merkle.js';
+import { leafHash } from '../verify/log/merkle.js';
 import { auditKeys, factIn, instantOf, type AuditFact } from './audit-row.js';
 import { AuditTables } from './audit-table.js';
 import {

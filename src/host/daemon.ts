@@ -3,10 +3,10 @@
  * while starting is an error with a code and a remedy; what goes wrong with the disk later ends the process.
  */
 
-import { AlarmAges } from './alarm-ages.js';
-import { openGround } from './ground.js';
-import type { Daemon } from './running.js';
-import type { WorldOptions } from './world.js';
+import { AlarmAges } from './metrics/alarm-ages.js';
+import { openGround } from './bootstrap.js';
+import type { Daemon } from './serve.js';
+import type { WorldOptions } from './environment.js';
 
 export type { Daemon };
 
@@ -15,6 +15,6 @@ export async function startDaemon(given: WorldOptions): Promise<Daemon> {
   const options = { ...given, notifier: alarms };
   const ground = await openGround(options);
   // Most of the program is loaded only now, while the clock waits for its first answers.
-  const { runOn } = await import('./running.js');
+  const { runOn } = await import('./serve.js');
   return runOn(ground, options, alarms);
 }

@@ -10,7 +10,7 @@ import {
   type DataDirectory,
 } from '../store/index.js';
 import type { VerifiedGenesis } from '../verify/genesis.js';
-import type { NodeConfig } from './config.js';
+import type { NodeConfig } from './config/index.js';
 
 export async function openStore(
   config: NodeConfig,

@@ -3,7 +3,7 @@
 import { nodeVerifier } from '../base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
 import type { TaiNs } from '../time/types.js';
-import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate-bundle.js';
+import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate/bundle.js';
 import type { SeenCertificate, TsaSight } from './sight.js';
 
 const UNDATED = ' '.repeat(30);

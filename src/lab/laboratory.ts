@@ -9,7 +9,7 @@ import { nodeVerifier } from '../base/crypto.js';
 import { signAndSubmit } from '../operator/ordering.js';
 import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
-import { trustOfGenesis } from '../verify/certificate-bundle.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import { readOutline } from './cluster-files.js';
 import { LabCluster } from './lab-cluster.js';

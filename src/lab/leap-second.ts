@@ -9,7 +9,7 @@ import { detailsOf, signAndSubmit } from '../operator/ordering.js';
 import type { LeapEntry, LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
-import { recordOf } from '../verify/audit-records.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import { leapListOf, withNextLeap } from './lab-time.js';
 import type { Laboratory } from './laboratory.js';
 import { isInserted, type LeapPassage } from './leap-passage.js';

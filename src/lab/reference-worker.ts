@@ -10,7 +10,7 @@ import {
   encodeNtp,
   ntpFromPosixNs,
   refidFromText,
-} from '../clock/core/ntp-packet.js';
+} from '../clock/core/packets/ntp-packet.js';
 import { macIsGood, makeMac } from '../clock/mac.js';
 import { readMono } from '../clock/monotonic.js';
 import { NS_PER_S } from '../time/types.js';

@@ -39,7 +39,7 @@ export interface DocumentPiece {
 
 /**
  * Documents in the data directory: ordinary files, named by SHA-256(salt ‖ bytes). The state lists those that every node keeps
- * (`nameDocument` in src/authority/register.ts); the nodes fetch them from each other (./documents.ts).
+ * (`nameDocument` in src/authority/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
  */
 export interface DocumentStore {
   /** `done` when it is on disk. One that is there already stays as it is. */
@@ -89,7 +89,7 @@ export interface NodeSigner {
   issuesWith?(issuingKey: Uint8Array): boolean;
   /** Log key: signs checkpoint lines. Ed25519. */
   cosign(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
-  /** Log key: signs what the node says in its own name (src/authority/seal.ts). Ed25519. */
+  /** Log key: signs what the node says in its own name (src/authority/commands/seal.ts). Ed25519. */
   testify(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
 }
 

@@ -6,7 +6,7 @@
 import type { TreeHead } from '../audit/types.js';
 import type { AuthorityEvent } from '../authority/api.js';
 import type { Audit } from '../authority/model.js';
-import type { StatementCodec } from '../authority/statements.js';
+import type { StatementCodec } from '../authority/audits/statements.js';
 import type { RaftLimits, TimingProfile } from '../raft/driver-api.js';
 import type { Entry } from '../raft/types.js';
 import type { LeapTable } from '../time/leap-table.js';

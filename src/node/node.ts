@@ -1,6 +1,6 @@
 /**
- * One whole node on an Environment: what its host may ask of it and tell it. It is composed in ./parts.ts, begins and ends in
- * ./lives.ts, and sees to itself in ./upkeep.ts. The same code runs in production and in the simulator.
+ * One whole node on an Environment: what its host may ask of it and tell it. It is composed in ./components.ts, begins and ends in
+ * ./lifecycle.ts, and sees to itself in ./tick.ts. The same code runs in production and in the simulator.
  *
  *   consensus ──entries──► replica ──records──► tree ──boundaries──► publication ──published──► outcomes
  *       ▲                     └──events──► issuance, sessions, proposals
@@ -10,37 +10,37 @@
 import type { Ledger } from '../audit/ledger.js';
 import type { Authority } from '../authority/api.js';
 import type { Raft } from '../raft/driver-api.js';
-import { votersOf } from '../verify/membership.js';
+import { votersOf } from '../verify/members/membership.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DocumentStore, Environment } from './environment.js';
-import { Documents } from './documents.js';
-import { admission, type AdmittedCaller } from './admission.js';
-import type { ArrivalCounts } from './arrivals.js';
-import type { CatchUp } from './catch-up.js';
-import type { ClockChange } from './clock-watch.js';
-import { ClockWords } from './clock-words.js';
-import { ClusterTime } from './cluster-time.js';
-import { CATCHING_UP, Condition } from './condition.js';
-import { LeapWatch } from './leap-watch.js';
-import type { Denial } from './denials.js';
-import type { MembersKeeper } from './ordered-members.js';
+import { Documents } from './catch-up/documents.js';
+import { admission, type AdmittedCaller } from './sessions/admission.js';
+import type { ArrivalCounts } from './sessions/admission-queue.js';
+import type { CatchUp } from './catch-up/catch-up.js';
+import type { ClockChange } from './cluster-time/clock-watch.js';
+import { ClockWords } from './cluster-time/clock-gossip.js';
+import { ClusterTime } from './cluster-time/cluster-time.js';
+import { CATCHING_UP, Condition } from './health/condition.js';
+import { LeapWatch } from './cluster-time/leap-watch.js';
+import type { Denial } from './sessions/denials.js';
+import type { MembersKeeper } from './membership/reconciler.js';
 import type { NodeCoreOptions, SessionCaller, SessionPeer, SignedCommandSubmission } from './node-api.js';
-import { OwnMeasurements } from './own-measurements.js';
-import { lettersOf, type Letters } from './letters.js';
-import { LastKnown } from './last-known.js';
-import type { Foundation, Parts } from './parts.js';
-import type { CommandResult } from './proposals.js';
+import { OwnMeasurements } from './sessions/own-measurements.js';
+import { lettersOf, type Letters } from './sessions/notice-renderer.js';
+import { LastKnown } from './cluster-time/last-known.js';
+import type { Foundation, Parts } from './components.js';
+import type { CommandResult } from './proposing/proposals.js';
 import type { Publication } from './publication.js';
 import { ENDED_BY_RECOVERY } from './recovery/holds.js';
 import type { ReportedStop } from './recovery/reported-stops.js';
-import type { Receipts } from './served-receipts.js';
-import { Sessions } from './sessions.js';
+import type { Receipts } from './sessions/receipts.js';
+import { Sessions } from './sessions/sessions.js';
 import { settledStorage } from './settled-storage.js';
-import { Spool } from './spool.js';
-import type { Testimony } from './own-testimony.js';
-import { Upkeep } from './upkeep.js';
-import { impairmentDetailsOf, impairmentsOf, measures } from './impairments.js';
-import { Lives } from './lives.js';
+import { Spool } from './proposing/spool.js';
+import type { Testimony } from './proposing/node-commands.js';
+import { Upkeep } from './tick.js';
+import { impairmentDetailsOf, impairmentsOf, measures } from './health/impairments.js';
+import { Lives } from './lifecycle.js';
 import { OwnEvents } from './own-events.js';
 
 export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './node-api.js';

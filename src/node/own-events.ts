@@ -7,8 +7,8 @@ import type { Authority, AuthorityEvent } from '../authority/api.js';
 import { SUPPORTED_VERSION } from '../authority/state.js';
 import type { Entry } from '../raft/types.js';
 import { durNs, NS_PER_MS } from '../time/types.js';
-import { SHUTTING_DOWN } from './condition.js';
-import type { Foundation, Parts } from './parts.js';
+import { SHUTTING_DOWN } from './health/condition.js';
+import type { Foundation, Parts } from './components.js';
 
 const ANNOUNCE_AGAIN = durNs(100n * NS_PER_MS);
 

@@ -1,6 +1,6 @@
 /**
  * The network between nodes, as src/node needs it: messages of consensus, checkpoints and clocks, on shared lanes.
- * src/rpc/peers.ts implements it over gRPC, the simulator without sockets. It is unreliable and unordered: a message that cannot be
+ * src/rpc/peers/peers.ts implements it over gRPC, the simulator without sockets. It is unreliable and unordered: a message that cannot be
  * sent is dropped, and the sender repeats it if necessary.
  */
 
@@ -9,9 +9,9 @@ import type { PeerMessage } from '../wire/peer-message.js';
 export type PeerLane = 'control' | 'append' | 'bulk';
 
 /**
- * `raft` and `checkpoint` belong to those rooms; `clock` is a node's own reading, see src/node/cluster-time.ts; `clockKeys`
- * is for the keys of the clock datagrams, see src/host/clock-peers.ts; `snapshot` is what a node left behind asks for, see
- * src/node/snapshot-messages.ts. Histories of the members are the network's own: they come by `onHistory`.
+ * `raft` and `checkpoint` belong to those rooms; `clock` is a node's own reading, see src/node/cluster-time/cluster-time.ts; `clockKeys`
+ * is for the keys of the clock datagrams, see src/host/timekeeping/peers.ts; `snapshot` is what a node left behind asks for, see
+ * src/node/catch-up/snapshot-messages.ts. Histories of the members are the network's own: they come by `onHistory`.
  */
 export type PeerMessageKind = Exclude<PeerMessage['kind'], 'members'>;
 

@@ -10,8 +10,8 @@ import type { WitnessState } from '../audit/storage.js';
 import type { TreeHead } from '../audit/types.js';
 import type { ClockReading } from '../time/types.js';
 import { posixSeconds } from '../base/calendar.js';
-import type { CheckpointPolicy } from '../verify/checkpoint-policy.js';
-import { readCheckpoint } from '../verify/checkpoint.js';
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
+import { readCheckpoint } from '../verify/log/checkpoint.js';
 import type { Environment } from './environment.js';
 
 export interface PublicationListener {

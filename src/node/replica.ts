@@ -11,7 +11,7 @@ import type { LedgerStore, LedgerWrites } from '../audit/storage.js';
 import type { DetachedBody, TreeHead } from '../audit/types.js';
 import { applicable } from '../raft/configuration.js';
 import type { Entry } from '../raft/types.js';
-import { readStateDigestRecord } from '../verify/audit-records.js';
+import { readStateDigestRecord } from '../verify/log/audit-records.js';
 import { encodeKept, type RecordedState } from '../audit/kept-snapshot.js';
 import type { DurNs, MonoNs, Timers } from '../time/types.js';
 import { NS_PER_S, clamp, durNs } from '../time/types.js';

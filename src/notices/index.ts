@@ -1,7 +1,7 @@
 /** Notices as subscribers read them. */
 
-import type { NoticeKind } from '../authority/notice-kinds.js';
-import type { Language } from '../authority/subscriber-details.js';
+import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
+import type { Language } from '../authority/subscribers/details.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
 import { textsEn } from './texts-en.js';
 import { textsJa } from './texts-ja.js';

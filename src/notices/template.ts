@@ -3,7 +3,7 @@
  * does not have is left out, and two braces stand for one.
  */
 
-import type { NoticeKind } from '../authority/notice-kinds.js';
+import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 import { safeLines, safeText } from '../base/safe-text.js';
 import { variablesOf, type Values } from './variables.js';
 

@@ -1,6 +1,6 @@
 /** What subscribers read in English, unless an operator has given another text. ./template.ts says how it is written. */
 
-import type { NoticeKind } from '../authority/notice-kinds.js';
+import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 
 const letter = (subject: string, text: string): string => `[Time audit] ${subject}
 To {subscriber}

@@ -1,8 +1,8 @@
 /** A notice, as its record has it, in words and numbers that its reader knows. */
 
 import { causeTitle } from '../authority/concerns/titles.js';
-import { noticeKinds, type NoticeKind } from '../authority/notice-kinds.js';
-import type { Language } from '../authority/subscriber-details.js';
+import { noticeKinds, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
+import type { Language } from '../authority/subscribers/details.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import type { LeapTable } from '../time/leap-table.js';

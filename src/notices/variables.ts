@@ -1,6 +1,6 @@
 /** What a text about a notice of each kind can mention. */
 
-import type { NoticeFacts, NoticeKind } from '../authority/notice-kinds.js';
+import type { NoticeFacts, NoticeKind } from '../authority/subscribers/notice-kinds.js';
 
 /** In every text. */
 export const commonVariables = ['subscriber', 'service', 'number', 'at', 'contact'] as const;

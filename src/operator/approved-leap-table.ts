@@ -1,7 +1,7 @@
 /** The cluster's list of leap seconds. It may know one that this program's built-in list does not. */
 
 import { builtinLeapTable, parseLeapTable, type LeapTable } from '../time/leap-table.js';
-import { recordOf } from '../verify/audit-records.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';

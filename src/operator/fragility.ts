@@ -2,7 +2,7 @@
 
 import { nodeVerifier } from '../base/crypto.js';
 import { verifyGenesis } from '../verify/genesis.js';
-import type { MembershipOrder } from '../verify/membership-orders.js';
+import type { MembershipOrder } from '../verify/members/membership-orders.js';
 import {
   canPublish,
   changeMembership,
@@ -11,7 +11,7 @@ import {
   survival,
   votersOf,
   type Membership,
-} from '../verify/membership.js';
+} from '../verify/members/membership.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';

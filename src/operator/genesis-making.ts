@@ -25,7 +25,7 @@ import {
   type VerifiedGenesis,
 } from '../verify/genesis.js';
 import { formatIdentity, isIdentityName, parseIdentity } from '../verify/identity.js';
-import { isNodeName, MAX_VOTERS, type Member } from '../verify/membership.js';
+import { isNodeName, MAX_VOTERS, type Member } from '../verify/members/membership.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../base/x509.js';
 import type { Person } from './ordering.js';
 import { certificatesIn, readCertificateFile } from './credentials.js';

@@ -16,7 +16,7 @@ import { readKeyFile } from '../pki/key-store.js';
 import { encodePem, pemContents } from '../pki/pem.js';
 import { generateKey, rawEd25519, softwareSigner, spkiOf } from '../pki/signer.js';
 import { formatIdentity, type Identity } from '../verify/identity.js';
-import type { MemberRole } from '../verify/membership.js';
+import type { MemberRole } from '../verify/members/membership.js';
 import { certificatesIn, CredentialError } from './credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 

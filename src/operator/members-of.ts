@@ -1,7 +1,7 @@
 /** Whose signatures publish a checkpoint that a node handed out, according to the changes of members that came with it. */
 
 import { CborError } from '../base/cbor.js';
-import { readCheckpoint } from '../verify/checkpoint.js';
+import { readCheckpoint } from '../verify/log/checkpoint.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { Genesis } from '../verify/genesis.js';
 import {
@@ -9,7 +9,7 @@ import {
   followMembership,
   membershipTrust,
   type FollowedMembership,
-} from '../verify/membership-chain.js';
+} from '../verify/members/membership-chain.js';
 
 /**
  * Follows the changes up to the membership that the checkpoint names. Total.

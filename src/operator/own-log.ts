@@ -1,7 +1,7 @@
 /** The log as the people of a subscriber can read it: of one of their devices the evidence, and nothing in between. */
 
 import { NS_PER_S } from '../time/types.js';
-import { integerOf, recordOf } from '../verify/audit-records.js';
+import { integerOf, recordOf } from '../verify/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '../wire/past-audits.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';

@@ -24,7 +24,7 @@ import {
   type MemberSignature,
   type Recovery,
   type RecoveryOrder,
-} from '../verify/recovery.js';
+} from '../verify/members/recovery.js';
 import type { Person } from './ordering.js';
 
 /** By how much the survivor's clock may be ahead of the administrator's. */

@@ -1,6 +1,6 @@
 /** The items that the accreditation criteria demand of a TAA policy (運用規程), in their order. */
 
-import type { Language } from '../authority/subscriber-details.js';
+import type { Language } from '../authority/subscribers/details.js';
 import type { VariableName } from './terms.js';
 
 export interface Item extends Readonly<Record<Language, string>> {

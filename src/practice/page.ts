@@ -1,6 +1,6 @@
 /** A version of the TAA policy as one HTML file for any web server: nothing is loaded, nothing runs, and every text stays text. */
 
-import type { Language } from '../authority/subscriber-details.js';
+import type { Language } from '../authority/subscribers/details.js';
 import { colours } from '../report/rendering/colours.js';
 import { escapeHtml } from '../report/rendering/html.js';
 import { civilFromDays } from '../time/utc-label.js';

@@ -4,7 +4,7 @@
  * braces for one.
  */
 
-import type { Language } from '../authority/subscriber-details.js';
+import type { Language } from '../authority/subscribers/details.js';
 import { items } from './items.js';
 import { variableNames, variables, type Terms, type VariableName } from './terms.js';
 

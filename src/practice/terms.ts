@@ -2,7 +2,7 @@
 
 import type { AuditPolicy } from '../authority/model.js';
 import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
-import type { Language } from '../authority/subscriber-details.js';
+import type { Language } from '../authority/subscribers/details.js';
 import { formatNs } from '../time/length-text.js';
 import { NS_PER_S } from '../time/types.js';
 

@@ -3,7 +3,7 @@
  * version names the one before. It holds what was written and what that became, so that no later program can change what it says.
  */
 
-import { languages, type Language } from '../authority/subscriber-details.js';
+import { languages, type Language } from '../authority/subscribers/details.js';
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, isMap, orNull, type CborReader } from '../base/cbor-reader.js';
 import type { Day } from '../register/entry.js';

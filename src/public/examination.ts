@@ -14,14 +14,14 @@ import {
   trustOfGenesis,
   verifyCertificateBundle,
   type VerifiedBundle,
-} from '../verify/certificate-bundle.js';
+} from '../verify/certificate/bundle.js';
 import { judgeCertificate, type JudgedCertificate } from '../verify/answer/certificate.js';
 import { typedMoment } from '../verify/answer/leap-seconds.js';
 import type { Refusal } from '../verify/answer/refusal-words.js';
 import { isBracket, isSignedData, looksLikeToken } from '../verify/file-kinds.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
-import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment.js';
-import { decodeReceipt } from '../verify/receipt.js';
+import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment/index.js';
+import { decodeReceipt } from '../verify/log/receipt.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
 /** As `taactl` limits a genesis and evidence. */

@@ -2,10 +2,10 @@
 
 import { hexOf } from '../base/bytes.js';
 import { taiNs, type TaiNs } from '../time/types.js';
-import type { VerifiedBundle } from '../verify/certificate-bundle.js';
-import type { RecoveredBoundary } from '../verify/membership-chain.js';
-import type { JudgedMoment } from '../verify/moment.js';
-import type { TimeAuditStatement } from '../verify/statement.js';
+import type { VerifiedBundle } from '../verify/certificate/bundle.js';
+import type { RecoveredBoundary } from '../verify/members/membership-chain.js';
+import type { JudgedMoment } from '../verify/moment/index.js';
+import type { TimeAuditStatement } from '../verify/certificate/statement.js';
 import {
   instant,
   isolated,

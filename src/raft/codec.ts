@@ -15,7 +15,7 @@
 import { sha256 } from '../base/crypto.js';
 import { NAME_MAX_BYTES, Reader, VARINT_MAX_BYTES, Writer } from './bytes.js';
 import type { Append, HeartbeatReply, Message, MessageKind } from './core/messages.js';
-import { isMembership } from './core/membership-rules.js';
+import { isMembership } from './core/membership/membership-rules.js';
 import { logIndex, type Entry, type EntryKind, type LogIndex, type NodeId, type Term } from './types.js';
 
 export const CODEC_VERSION = 2;

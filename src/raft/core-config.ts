@@ -1,7 +1,7 @@
 /** What the core is configured with, from the options of its host: checked, with the default limits filled in. */
 
 import { checkConfig, RaftConfigError, type CoreConfig } from './core/config.js';
-import { problemOf } from './core/membership-rules.js';
+import { problemOf } from './core/membership/membership-rules.js';
 import type { RaftLimits, RaftOptions } from './driver-api.js';
 import { isIncarnation } from './membership.js';
 import { DEFAULT_LIMITS } from './timing.js';

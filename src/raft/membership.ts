@@ -1,6 +1,6 @@
 /**
  * Who takes part: the value that a `config` entry carries. Pure data and its bytes; what a leader does with it is in
- * ./core/membership-log.ts and ./core/reconfigure.ts.
+ * ./core/membership/membership-log.ts and ./core/membership/reconfigure.ts.
  *
  * Version 1 of the bytes (varints, names and flags as in ./bytes.ts):
  *

@@ -10,7 +10,7 @@ import type { Readers } from './entry.js';
 
 /**
  * Who agrees to a step: `atOnce` takes one signature, `routine` and `permits` as many as the policy says for these classes of orders
- * (src/authority/approvals.ts).
+ * (src/authority/approval/approvals.ts).
  */
 export type StepApproval = 'atOnce' | 'routine' | 'permits';
 

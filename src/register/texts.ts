@@ -1,6 +1,6 @@
 /**
  * The texts of an entry: whatever people write freely, and may name people. They are a small document of their own beside the log
- * (src/node/documents.ts), never part of it, so that they can be erased.
+ * (src/node/catch-up/documents.ts), never part of it, so that they can be erased.
  */
 
 import { encode } from '../base/cbor.js';

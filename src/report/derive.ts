@@ -6,8 +6,8 @@ import type { AuditRow } from '../history/audit-row.js';
 import type { ClockSum } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import { beginningOf, type Month } from '../time/month.js';
-import { integerOf, recordOf } from '../verify/audit-records.js';
-import { leafHash } from '../verify/merkle.js';
+import { integerOf, recordOf } from '../verify/log/audit-records.js';
+import { leafHash } from '../verify/log/merkle.js';
 import { Circumstances, circumstantialTypes, type EarlierReport } from './core/circumstances.js';
 import { clocksOfMonth } from './core/clock-month.js';
 import {

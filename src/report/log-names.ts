@@ -1,12 +1,12 @@
 /** Finds the names that a report is shown with. They lie beside the log, and some may be erased. */
 
 import { orderIn } from '../authority/orders/index.js';
-import { decodeDetails, type Language } from '../authority/subscriber-details.js';
+import { decodeDetails, type Language } from '../authority/subscribers/details.js';
 import { hexOf } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
 import type { CborMap } from '../base/cbor.js';
-import { recordOf } from '../verify/audit-records.js';
-import { decodeUnits } from '../verify/units.js';
+import { recordOf } from '../verify/log/audit-records.js';
+import { decodeUnits } from '../verify/moment/units.js';
 import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';

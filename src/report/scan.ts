@@ -6,7 +6,7 @@ import type { CborMap } from '../base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
 import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
-import { integerOf } from '../verify/audit-records.js';
+import { integerOf } from '../verify/log/audit-records.js';
 import { AuditQueue } from './core/audit-queue.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
 

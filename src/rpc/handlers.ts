@@ -5,10 +5,10 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import type { handleServerStreamingCall, handleUnaryCall, UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { Caller } from './doors.js';
+import type { Caller } from './backend.js';
 import { statusOf } from './errors.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { Guard } from './guard.js';
+import type { Guard } from './authorize.js';
 
 /** Returned by the deserialiser for a message that it cannot decode: the handler answers with the error. */
 export class Unreadable {

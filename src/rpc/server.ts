@@ -8,7 +8,7 @@ import type { MethodDefinition } from '@grpc/proto-loader';
 import type { TlsMaterial } from '../pki/tls.js';
 import { serviceDefinition, type ServiceName } from '../wire/descriptor.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
-import { adminHandlers, historyHandlers } from './admin-service.js';
+import { adminHandlers, historyHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
 import {
   breakConnections,
@@ -16,22 +16,22 @@ import {
   limitConnections,
   type AcceptErrorListener,
 } from './connections.js';
-import type { NodeDoors } from './doors.js';
-import { Guard, type CallObserver } from './guard.js';
+import type { NodeDoors } from './backend.js';
+import { Guard, type CallObserver } from './authorize.js';
 import { failure, readable, tolerant, type Unreadable } from './handlers.js';
-import { Health } from './health.js';
+import { Health } from './services/health.js';
 import { startOperationsListener, type MetricsPage, type OperationsListener } from './http.js';
-import { labHandlers } from './lab-service.js';
+import { labHandlers } from './services/lab-service.js';
 import { defaultLimits, type RpcLimits } from './limits.js';
 import { ListenError } from './listen-error.js';
-import { logHandlers } from './log-service.js';
-import { judgeCallers, RenewableServerCredentials } from './member-credentials.js';
-import type { PeerTransport, SubscribeCall } from './peers.js';
-import { addReflection } from './reflection.js';
-import { reportHandlers } from './report-service.js';
-import { subscriberHandlers } from './subscriber-service.js';
-import { timeHandlers } from './time-service.js';
-import { Turns } from './turns.js';
+import { logHandlers } from './services/log-service.js';
+import { judgeCallers, RenewableServerCredentials } from './peers/member-credentials.js';
+import type { PeerTransport, SubscribeCall } from './peers/peers.js';
+import { addReflection } from './services/reflection.js';
+import { reportHandlers } from './services/report-service.js';
+import { subscriberHandlers } from './services/subscriber-service.js';
+import { timeHandlers } from './services/time-service.js';
+import { Turns } from './fair-queue.js';
 
 export interface ServersOptions {
   /** Port 0 takes any free one. */
@@ -159,7 +159,7 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
     // Statistics that nobody reads, updated with every message.
     'grpc.enable_channelz': 0,
     // A dead connection is detected within 15 s, and its streams are freed. To a peer, a ping may wait behind a whole window of
-    // data, and on a slow line it needs as much time as the pings of the peer itself (./peer-subscription.ts).
+    // data, and on a slow line it needs as much time as the pings of the peer itself (./peers/subscription.ts).
     'grpc.keepalive_time_ms': 10_000,
     'grpc.keepalive_timeout_ms': name === 'peers' ? 30_000 : 5_000,
     // Clients that need their connection call every 30 s (SURVEY_MS in src/sdk/client.ts).

@@ -14,7 +14,7 @@ import { bytesOf, hexOf } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
 import { opensslFiles } from '../verify/openssl-files.js';
-import { decodeReceipt } from '../verify/receipt.js';
+import { decodeReceipt } from '../verify/log/receipt.js';
 import type { VerifiedCertificate } from './core/events.js';
 import { UNFINISHED } from '../files/atomic-file.js';
 import { isMissing, writeDurably } from './durable-file.js';

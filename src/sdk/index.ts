@@ -50,4 +50,4 @@ export {
 } from '../time/index.js';
 export { taiNs } from '../time/types.js';
 export type { DurNs, LeapState, MonoNs, TaiNs } from '../time/types.js';
-export type { ClockConfirmation } from '../verify/confirmation.js';
+export type { ClockConfirmation } from '../verify/certificate/confirmation.js';

@@ -1,6 +1,6 @@
 /** The newest certificate of a TSA: of this run, or before the first one, of those in its store. */
 
-import type { BundleTrust } from '../verify/certificate-bundle.js';
+import type { BundleTrust } from '../verify/certificate/bundle.js';
 import { nodeVerifier } from '../base/crypto.js';
 import type { CertificateStore } from './certificate-store.js';
 import type { VerifiedCertificate } from './core/events.js';

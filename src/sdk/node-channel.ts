@@ -6,7 +6,7 @@
 import { connectivityState } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { orNull } from '../base/cbor-reader.js';
-import { decodeMembershipSteps } from '../verify/membership-chain.js';
+import { decodeMembershipSteps } from '../verify/members/membership-chain.js';
 import { openClient } from '../wire/clients.js';
 import type { Clients } from '../wire/clients.js';
 import { serviceDefinition } from '../wire/descriptor.js';

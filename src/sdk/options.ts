@@ -3,8 +3,8 @@
 import type { DurNs, TaiNs } from '../time/types.js';
 import { NS_PER_MS, durNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
-import { trustOfGenesis } from '../verify/certificate-bundle.js';
-import type { BundleTrust } from '../verify/certificate-bundle.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
+import type { BundleTrust } from '../verify/certificate/bundle.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import type { Genesis } from '../verify/genesis.js';

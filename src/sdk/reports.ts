@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { hexOf } from '../base/bytes.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import { formatMonth, parseMonth } from '../time/month.js';
-import type { BundleTrust } from '../verify/certificate-bundle.js';
+import type { BundleTrust } from '../verify/certificate/bundle.js';
 import { verifyReport } from '../verify/report-receipt.js';
 import { collectReport } from '../wire/report-parts.js';
 import { RpcError } from '../wire/rpc-error.js';

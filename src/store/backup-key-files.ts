@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { verifyChecksums, type DamagedFile } from '../files/checksums.js';
-import { namesIn } from './backup-files.js';
+import { namesIn } from './backup/files.js';
 
 export interface KeyFileReport {
   /** With names that are relative to the backup: `keys/tokyo/log.key`. */

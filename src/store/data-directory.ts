@@ -30,7 +30,7 @@ import {
   type DirectoryIdentity,
   type DirectoryLayout,
 } from './directory-files.js';
-import { engineAt, type DiskEngine } from './engine.js';
+import { engineAt, type DiskEngine } from './engines/engine.js';
 import {
   codeOf,
   isDiskFull,
@@ -39,28 +39,28 @@ import {
   StorageFailedError,
   StoreError,
 } from './errors.js';
-import { createGuard, openGuard } from './guard.js';
+import { createGuard, openGuard } from './raft-log/guard.js';
 import { journalEngine } from './journal/journal.js';
-import { openKeyValueStore, type Engine, type KeyValueStore } from './kv.js';
+import { openKeyValueStore, type Engine, type KeyValueStore } from './engines/kv.js';
 import { locking, requireOwn } from './directory-lock.js';
-import { createDatabase, createLedger, settleLedger } from './ledger-directory.js';
-import { openLedgerStore, type OpenLedger } from './ledger-store.js';
-import { noteOpening, requireOpenable } from './ledger-trial.js';
-import { readingLedger } from './ledger-values.js';
-import type { PrivateCopy } from './level.js';
-import { INCARNATION_KEY } from './log-outline.js';
-import { openLogOrSuspect, type FoundLog, type SuspectLog } from './log-suspect.js';
-import { initialLogContent, openRaftLog, type OpenRaftLog } from './raft-log.js';
+import { createDatabase, createLedger, settleLedger } from './ledger/directory.js';
+import { openLedgerStore, type OpenLedger } from './ledger/store.js';
+import { noteOpening, requireOpenable } from './ledger/trial.js';
+import { readingLedger } from './ledger/values.js';
+import type { PrivateCopy } from './engines/level.js';
+import { INCARNATION_KEY } from './raft-log/outline.js';
+import { openLogOrSuspect, type FoundLog, type SuspectLog } from './raft-log/suspect.js';
+import { initialLogContent, openRaftLog, type OpenRaftLog } from './raft-log/raft-log.js';
 import { unseal } from './sealed-value.js';
 import type { SlotFileOptions } from './slot-file.js';
-import { openOwnLedger } from './successor-ledger.js';
+import { openOwnLedger } from './ledger/successor-ledger.js';
 import { createWitnessFile, openWitnessFile, type OpenWitness } from './witness-file.js';
 
 export interface OpenDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
   readonly nodeId: string;
-  /** From `chooseEngine`. Where an existing directory names another one, its ledger moves to this (./ledger-directory.ts). */
+  /** From `chooseEngine`. Where an existing directory names another one, its ledger moves to this (./ledger/directory.ts). */
   readonly engine: DiskEngine;
   /** The signed genesis, already verified by the caller. Needed to create; compared when the directory exists. */
   readonly genesisBytes?: Uint8Array | undefined;

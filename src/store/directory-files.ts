@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
-import type { DiskEngine } from './engine.js';
+import type { DiskEngine } from './engines/engine.js';
 import { codeOf, messageOf, REPLACE, StorageFailedError, StoreError } from './errors.js';
 
 /**

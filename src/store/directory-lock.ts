@@ -4,9 +4,9 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory } from '../files/atomic-file.js';
 import { unusable, type DirectoryLayout } from './directory-files.js';
-import { engineAt } from './engine.js';
+import { engineAt } from './engines/engine.js';
 import { codeOf, StoreError } from './errors.js';
-import { openKeyValueStore, type KeyValueStore } from './kv.js';
+import { openKeyValueStore, type KeyValueStore } from './engines/kv.js';
 
 /** Root could open the directory, but would leave files in it that the node's own account cannot read. */
 export async function requireOwn({ path, identity }: DirectoryLayout): Promise<void> {

@@ -12,7 +12,7 @@ import { open, readdir, rename, stat, statfs, unlink, type FileHandle } from 'no
 import { join } from 'node:path';
 import { hexOf } from '../base/bytes.js';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
-import { deliver } from './asked.js';
+import { deliver } from './promisify.js';
 import { codeOf, StoreError } from './errors.js';
 
 /** The largest document, in bytes. */

@@ -6,17 +6,17 @@ export {
   recordedEngine,
   type DataDirectory,
 } from './data-directory.js';
-export { chooseEngine, engineLoads, type DiskEngine } from './engine.js';
-export { moveLedger, type MoveProgress } from './ledger-move.js';
+export { chooseEngine, engineLoads, type DiskEngine } from './engines/engine.js';
+export { moveLedger, type MoveProgress } from './ledger/move.js';
 export { StoreError, type StoreErrorCode } from './errors.js';
 export { inspectDirectory, type Inspection } from './inspection.js';
 export { DocumentFiles, MAX_DOCUMENT, type DocumentPiece } from './documents.js';
-export { asked } from './asked.js';
+export { asked } from './promisify.js';
 export { endProcess, endsOfDamage } from './process-end.js';
 export { openScratch, type Scratch } from './scratch.js';
-export { historyIn, StretchFiles } from './stretch-files.js';
-export { Backup, isBackup, type LedgerToRead } from './backup-reader.js';
-export { BackupWriter } from './backup-writer.js';
+export { historyIn, StretchFiles } from './history-files/segment-files.js';
+export { Backup, isBackup, type LedgerToRead } from './backup/reader.js';
+export { BackupWriter } from './backup/writer.js';
 export { backupWorkIn, RunningNode } from './running-node.js';
 export {
   createRestored,

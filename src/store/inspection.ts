@@ -15,14 +15,14 @@ import {
   readVersion,
   type DirectoryIdentity,
 } from './directory-files.js';
-import { asked } from './asked.js';
+import { asked } from './promisify.js';
 import { judgedByNextStart, LogDamagedError, messageOf, StoreError } from './errors.js';
-import { checkAgainstGuard, openGuard, type GuardState } from './guard.js';
-import type { LedgerExtent } from './idle-ledger.js';
+import { checkAgainstGuard, openGuard, type GuardState } from './raft-log/guard.js';
+import type { LedgerExtent } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';
-import { within, type KeyValueStore } from './kv.js';
-import { inspectLedger } from './ledger-inspection.js';
-import { decodeBlock } from './log-block.js';
+import { within, type KeyValueStore } from './engines/kv.js';
+import { inspectLedger } from './ledger/inspection.js';
+import { decodeBlock } from './raft-log/block.js';
 import {
   blockKey,
   BLOCKS_END,
@@ -31,8 +31,8 @@ import {
   refuseLoss,
   walk,
   type TermRun,
-} from './log-outline.js';
-import { checkFirstBlock, readMarker, startOfLog, type LogMarker } from './log-trim.js';
+} from './raft-log/outline.js';
+import { checkFirstBlock, readMarker, startOfLog, type LogMarker } from './raft-log/trim.js';
 import { openWitnessFile } from './witness-file.js';
 
 export interface InspectedEntry {

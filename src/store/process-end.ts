@@ -7,7 +7,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { closeAllStores } from './kv.js';
+import { closeAllStores } from './engines/kv.js';
 
 const CLOSE_LIMIT_MS = 3_000;
 

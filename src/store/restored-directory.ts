@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
-import { namesIn } from './backup-files.js';
+import { namesIn } from './backup/files.js';
 import {
   MAY_BE_THERE,
   openDataDirectory,

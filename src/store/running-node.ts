@@ -3,15 +3,15 @@
  *
  *   backup/lock/      one reader at a time
  *   backup/ledger/    its private copy of the ledger, mostly links. What a killed reader left goes with the next
- *   backup/made-…     backups that wait to be put on record (src/host/backup-records.ts)
+ *   backup/made-…     backups that wait to be put on record (src/host/backup/records.ts)
  */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogImage } from '../raft/storage.js';
 import { logIndex, type Entry } from '../raft/types.js';
-import { asked } from './asked.js';
-import { copyOfMoment } from './database-copy.js';
+import { asked } from './promisify.js';
+import { copyOfMoment } from './ledger/database-copy.js';
 import {
   layoutOf,
   ledgerDatabases,
@@ -23,12 +23,12 @@ import {
 } from './directory-files.js';
 import { requireOwn, whileLocked } from './directory-lock.js';
 import { StoreError } from './errors.js';
-import { openGuard } from './guard.js';
-import { withLedger } from './idle-ledger.js';
+import { openGuard } from './raft-log/guard.js';
+import { withLedger } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';
-import { within } from './kv.js';
-import type { OpenLedger } from './ledger-store.js';
-import { openRaftLog } from './raft-log.js';
+import { within } from './engines/kv.js';
+import type { OpenLedger } from './ledger/store.js';
+import { openRaftLog } from './raft-log/raft-log.js';
 
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;

@@ -8,7 +8,7 @@
 
 import { crc32 } from 'node:zlib';
 
-/** Version 1: the payload is the value itself. Version 2: it is compressed (./full-bundle.ts). */
+/** Version 1: the payload is the value itself. Version 2: it is compressed (./ledger/full-bundle.ts). */
 export type SealVersion = 1 | 2;
 
 export interface Unsealed {

@@ -16,7 +16,7 @@ import { equalBytes } from '../base/bytes.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import { unusable } from './directory-files.js';
 import { asError, codeOf, StorageFailedError } from './errors.js';
-import { readUint53, writeUint53 } from './log-block.js';
+import { readUint53, writeUint53 } from './raft-log/block.js';
 
 const PAGE = 4096;
 const PAGES = 4;
@@ -28,7 +28,7 @@ const MAX_PAYLOAD = 512 - HEADER - 4;
 export type SlotKind = 'guard' | 'witness';
 const kindCodes: Record<SlotKind, number> = { guard: 1, witness: 2 };
 
-/** Why a slot file cannot be trusted. ./guard.ts and ./witness-file.ts translate it into their own error. */
+/** Why a slot file cannot be trusted. ./raft-log/guard.ts and ./witness-file.ts translate it into their own error. */
 export class SlotFileError extends Error {
   override readonly name = 'SlotFileError';
 }

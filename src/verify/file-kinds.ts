@@ -4,7 +4,7 @@ import { equalBytes } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
 import { oid, Tag } from '../base/der.js';
 import { oids } from '../base/oids.js';
-import { decodeBracket } from './bracket.js';
+import { decodeBracket } from './moment/bracket.js';
 import { openEnvelope } from './token/envelope.js';
 import { tokenFaults, type TokenFault } from './token/faults.js';
 

@@ -14,8 +14,8 @@ import { asBytes, decodeMap, isMap, type CborReader } from '../base/cbor-reader.
 import { CborError, encode, type CborMap, type CborValue } from '../base/cbor.js';
 import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../base/crypto.js';
 import { isClusterId, isIdentityName } from './identity.js';
-import { issuerFault, keyFault, memberFault } from './member-fault.js';
-import { personRoles, type PersonRole } from './person-orders.js';
+import { issuerFault, keyFault, memberFault } from './members/member-fault.js';
+import { personRoles, type PersonRole } from './members/person-orders.js';
 import { keyAlgorithm, parseCertificate, CertificateError } from '../base/x509.js';
 import { CodedError } from '../base/errors.js';
 

@@ -9,8 +9,8 @@
  */
 
 // Time-audit statements: what a certificate says, and that its node signed it.
-export { decodeStatement, StatementError, type TimeAuditStatement } from './statement.js';
-export type { ClockConfirmation } from './confirmation.js';
+export { decodeStatement, StatementError, type TimeAuditStatement } from './certificate/statement.js';
+export type { ClockConfirmation } from './certificate/confirmation.js';
 export {
   covers,
   verifyStatement,
@@ -18,7 +18,7 @@ export {
   type StatementTrust,
   type StatementVerification,
   type VerifiedStatement,
-} from './signed-statement.js';
+} from './certificate/signed-statement.js';
 
 // A certificate with its receipt, verified from the genesis alone.
 export {
@@ -29,7 +29,7 @@ export {
   type BundleTrust,
   type BundleVerification,
   type VerifiedBundle,
-} from './certificate-bundle.js';
+} from './certificate/bundle.js';
 
 // Receipts: proof that a certificate's records are in the log.
 export {
@@ -42,7 +42,7 @@ export {
   type ReceiptReason,
   type ReceiptTrust,
   type ReceiptVerdict,
-} from './receipt.js';
+} from './log/receipt.js';
 
 // Monthly reports: that the cluster made and confirmed this very file.
 export { verifyReport, type ReportRefusal, type VerifiedReport } from './report-receipt.js';
@@ -59,17 +59,17 @@ export {
   type JudgedMoment,
   type MomentRefusal,
   type SignerAnswer,
-} from './moment.js';
+} from './moment/index.js';
 export {
   BRACKET_VERSION,
   DOUBTED_BRACKET_VERSION,
   decodeBracket,
   encodeBracket,
   type Bracket,
-} from './bracket.js';
-export { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
+} from './moment/bracket.js';
+export { STOPS_SETTLE_AFTER, type Restriction } from './moment/restriction.js';
 export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from './time-stamp-token.js';
-export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from './units.js';
+export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from './moment/units.js';
 
 // The answer about a moment or a certificate, with what was found out later, and its words in English and Japanese.
 export { answerOfRefusal, type Answer, type Judged, type Missing } from './answer/answer.js';
@@ -88,7 +88,7 @@ export {
   type CheckpointNode,
   type CheckpointPolicy,
   type CheckpointPolicyFacts,
-} from './checkpoint-policy.js';
+} from './log/checkpoint-policy.js';
 export {
   readCheckpoint,
   verifyCheckpoint,
@@ -97,7 +97,7 @@ export {
   type CheckpointReason,
   type CheckpointVerdict,
   type TimestampedLine,
-} from './checkpoint.js';
+} from './log/checkpoint.js';
 export {
   EMPTY_ROOT,
   inclusionRoot,
@@ -105,9 +105,9 @@ export {
   nodeHash,
   verifyConsistency,
   verifyInclusion,
-} from './merkle.js';
-export { NoteError, formatNote, parseNote, parseVerifierKey, type Note, type NoteSignature } from './note.js';
-export { formatTlogProof, parseTlogProof, type TlogProof } from './tlog-proof.js';
+} from './log/merkle.js';
+export { NoteError, formatNote, parseNote, parseVerifierKey, type Note, type NoteSignature } from './log/note.js';
+export { formatTlogProof, parseTlogProof, type TlogProof } from './log/tlog-proof.js';
 
 // The members and how they changed, followed from the genesis by signed orders and attesting checkpoints.
 export {
@@ -118,8 +118,8 @@ export {
   type FollowedMembership,
   type MembershipStep,
   type MembershipTrust,
-} from './membership-chain.js';
-export type { Member, Membership } from './membership.js';
+} from './members/membership-chain.js';
+export type { Member, Membership } from './members/membership.js';
 
 // The genesis document: from it a verifier knows a cluster's nodes, keys, quorum and trust anchors.
 export { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from './genesis.js';

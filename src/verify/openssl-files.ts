@@ -1,7 +1,7 @@
 /** A certificate as files for whoever has OpenSSL and nothing of ours. */
 
 import { toBase64 } from '../base/base64.js';
-import { readSignedData } from './cms.js';
+import { readSignedData } from './certificate/cms.js';
 
 export interface OpensslFiles {
   /** CMS SignedData in DER, for a `.p7m`. */

@@ -8,11 +8,11 @@ import { encode, type CborLimits, type CborMap } from '../base/cbor.js';
 import { decodeMap, orNull } from '../base/cbor-reader.js';
 import { sha256, type SignatureVerifier } from '../base/crypto.js';
 import { parseMonth, type Month } from '../time/month.js';
-import { recordOf } from './audit-records.js';
-import type { BundleTrust } from './certificate-bundle.js';
-import { readSteps, stepBody, type MembershipStep } from './membership-chain.js';
-import { MAX_NOTE_BYTES } from './note.js';
-import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from './receipt.js';
+import { recordOf } from './log/audit-records.js';
+import type { BundleTrust } from './certificate/bundle.js';
+import { readSteps, stepBody, type MembershipStep } from './members/membership-chain.js';
+import { MAX_NOTE_BYTES } from './log/note.js';
+import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from './log/receipt.js';
 
 export const REPORT_RECEIPT_VERSION = 1;
 /** As large as a document can be. */

@@ -4,7 +4,7 @@
  */
 
 import type { DurNs, TaiNs } from '../time/types.js';
-import type { StatementVerdict } from '../verify/statement-facts.js';
+import type { StatementVerdict } from '../verify/certificate/statement-facts.js';
 import { verdicts } from './common-mapping.js';
 import { countOf, instantOf, lengthOf } from './fields.js';
 import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse.js';

@@ -13,8 +13,8 @@ import {
   plainMessage,
   readCheckpoint,
   verifyCheckpoint,
-} from '../../src/verify/checkpoint.js';
-import { parseNote } from '../../src/verify/note.js';
+} from '../../src/verify/log/checkpoint.js';
+import { parseNote } from '../../src/verify/log/note.js';
 import { Random, text } from '../verify/random.js';
 import {
   World,

@@ -8,8 +8,8 @@ import { Cosigner } from '../../src/audit/cosigner.js';
 import type { WitnessState } from '../../src/audit/storage.js';
 import type { TreeHead } from '../../src/audit/types.js';
 import { concat } from '../../src/base/bytes.js';
-import { checkpointPolicy, type CheckpointPolicy } from '../../src/verify/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint } from '../../src/verify/checkpoint.js';
+import { checkpointPolicy, type CheckpointPolicy } from '../../src/verify/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '../../src/verify/log/checkpoint.js';
 import { sha256, type SignatureVerifier } from '../../src/base/crypto.js';
 import { Random, hex, text } from '../verify/random.js';
 

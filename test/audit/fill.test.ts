@@ -7,7 +7,7 @@ import { MemoryLedgerStore } from './memory-ledger-store.js';
 import { encodeBundle, TILE_WIDTH } from '../../src/audit/tiles.js';
 import { concat } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { HASH_BYTES, leafHash } from '../../src/verify/merkle.js';
+import { HASH_BYTES, leafHash } from '../../src/verify/log/merkle.js';
 import { Random } from '../verify/random.js';
 
 const random = new Random(8);

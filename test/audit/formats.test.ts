@@ -7,13 +7,13 @@ import { decodeMessage, encodeMessage } from '../../src/audit/lines.js';
 import { MemoryLedgerStore } from './memory-ledger-store.js';
 import { decodeBundle, encodeBundle } from '../../src/audit/tiles.js';
 import { decode, encode } from '../../src/base/cbor.js';
-import { checkpointPolicy } from '../../src/verify/checkpoint-policy.js';
-import { verifyCheckpoint } from '../../src/verify/checkpoint.js';
+import { checkpointPolicy } from '../../src/verify/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '../../src/verify/log/checkpoint.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { leafHash } from '../../src/verify/merkle.js';
-import { formatNote, parseNote, parseVerifierKey } from '../../src/verify/note.js';
-import { encodeReceipt, verifyReceipt } from '../../src/verify/receipt.js';
-import { formatTlogProof, parseTlogProof } from '../../src/verify/tlog-proof.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
+import { formatNote, parseNote, parseVerifierKey } from '../../src/verify/log/note.js';
+import { encodeReceipt, verifyReceipt } from '../../src/verify/log/receipt.js';
+import { formatTlogProof, parseTlogProof } from '../../src/verify/log/tlog-proof.js';
 import { golden } from './golden.js';
 
 const file = (name: string): Uint8Array =>

@@ -6,10 +6,10 @@ import { encodeMessage, type SignedHead } from '../../src/audit/lines.js';
 import { MemoryLedgerStore } from './memory-ledger-store.js';
 import { encodeBundle } from '../../src/audit/tiles.js';
 import { encode } from '../../src/base/cbor.js';
-import { verifierKeys } from '../../src/verify/checkpoint-policy.js';
-import { cosignatureMessage, plainMessage } from '../../src/verify/checkpoint.js';
-import { encodeReceipt, type ProvenLeaf } from '../../src/verify/receipt.js';
-import { formatTlogProof } from '../../src/verify/tlog-proof.js';
+import { verifierKeys } from '../../src/verify/log/checkpoint-policy.js';
+import { cosignatureMessage, plainMessage } from '../../src/verify/log/checkpoint.js';
+import { encodeReceipt, type ProvenLeaf } from '../../src/verify/log/receipt.js';
+import { formatTlogProof } from '../../src/verify/log/tlog-proof.js';
 import { NODES, ORIGIN, SECONDS, keys, signedNote, testPolicy } from '../verify/log-keys.js';
 import { text } from '../verify/random.js';
 

@@ -5,7 +5,7 @@ import { Ledger } from '../../src/audit/ledger.js';
 import { MemoryLedgerStore } from './memory-ledger-store.js';
 import type { LedgerImage } from '../../src/audit/storage.js';
 import type { Done, LedgerReader } from '../../src/audit/tile-reader.js';
-import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../src/verify/merkle.js';
+import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../src/verify/log/merkle.js';
 import { Random } from '../verify/random.js';
 import { NaiveTree } from './naive-tree.js';
 

@@ -1,7 +1,7 @@
 /** An auditor who reads the log sees whether each order had the signatures that the policy of that moment asked for. */
 
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { decode, encode, type CborMap, type CborObject } from '../../src/base/cbor.js';
 import { hexOf } from '../../src/base/bytes.js';

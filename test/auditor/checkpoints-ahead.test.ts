@@ -1,8 +1,8 @@
 /** Signatures that are verified ahead are judged as if they were verified in turn. */
 
 import test from 'ava';
-import { CheckpointsAhead } from '../../src/auditor/checkpoints-ahead.js';
-import { readCheckpoint, verifyCheckpoint } from '../../src/verify/checkpoint.js';
+import { CheckpointsAhead } from '../../src/auditor/checks/checkpoints-ahead.js';
+import { readCheckpoint, verifyCheckpoint } from '../../src/verify/log/checkpoint.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { ORIGIN, signedNote, testPolicy } from '../verify/log-keys.js';
 

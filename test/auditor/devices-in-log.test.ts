@@ -1,7 +1,7 @@
 /** An auditor who reads the log asks the audited devices themselves, by what they signed. */
 
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import { decode, encode, type CborMap, type CborObject } from '../../src/base/cbor.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { stopStatement } from '../../src/sdk/core/statements.js';

@@ -6,9 +6,9 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { Ledger } from '../../src/audit/ledger.js';
-import { auditDirectory } from '../../src/auditor/directory-audit.js';
-import { copyInto, requireDataDirectory } from '../../src/auditor/directory-copy.js';
-import type { AuditorAnswer, AuditorQuestion } from '../../src/auditor/directory-auditor.js';
+import { auditDirectory } from '../../src/auditor/offline/audit.js';
+import { copyInto, requireDataDirectory } from '../../src/auditor/offline/copy.js';
+import type { AuditorAnswer, AuditorQuestion } from '../../src/auditor/offline/auditor.js';
 import { openDataDirectory } from '../../src/store/data-directory.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 import { asked, hardState, openNode, persist, temporaryDirectory } from '../store/harness.js';
@@ -41,7 +41,7 @@ test('a copy that this account may not read was called no data directory', (t) =
 test('a verification that was interrupted left the copies that LevelDB makes for itself', async (t) => {
   const [path, scratch] = [temporaryDirectory(), temporaryDirectory()];
   await (await openNode(path, 'leveldb')).close();
-  const program = join(import.meta.dirname, '../../src/auditor/directory-audit-process.js');
+  const program = join(import.meta.dirname, '../../src/auditor/offline/audit-process.js');
   // Where nothing can be left, a copy outside of `scratch` fails.
   const env = { ...process.env, TMPDIR: join(scratch, 'nowhere') };
   const child = fork(program, { serialization: 'advanced', env });

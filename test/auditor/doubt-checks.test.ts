@@ -1,8 +1,8 @@
 /** Doubts of earlier versions as the log shows them, the order that enters them, and what `taactl audit verify` finds wrong. */
 
 import test from 'ava';
-import { doubtsFromLog } from '../../src/auditor/doubts-from-log.js';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { doubtsFromLog } from '../../src/auditor/evidence/doubts-from-log.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { concat, hexOf } from '../../src/base/bytes.js';
 import { decode, encode, type CborInput, type CborMap } from '../../src/base/cbor.js';
@@ -10,7 +10,7 @@ import { sha256 } from '../../src/base/crypto.js';
 import { orderToEnter } from '../../src/operator/enter-doubts.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../src/verify/doubts/doubts-in-log.js';
 import {

@@ -2,11 +2,11 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clockDiagram } from '../../src/auditor/clock-diagram.js';
-import type { ClockDiagramInput } from '../../src/auditor/clock-diagram.js';
-import type { ClockHistoryFact } from '../../src/auditor/clock-history.js';
-import { clockPlot } from '../../src/auditor/clock-plot.js';
-import type { ClockPlotInput } from '../../src/auditor/clock-plot.js';
+import { clockDiagram } from '../../src/auditor/clock-charts/diagram.js';
+import type { ClockDiagramInput } from '../../src/auditor/clock-charts/diagram.js';
+import type { ClockHistoryFact } from '../../src/auditor/clock-charts/history.js';
+import { clockPlot } from '../../src/auditor/clock-charts/plot.js';
+import type { ClockPlotInput } from '../../src/auditor/clock-charts/plot.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../src/time/types.js';
 import { parseUtc } from '../../src/time/utc-label.js';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { HistoryCheck } from '../../src/auditor/history-check.js';
+import { HistoryCheck } from '../../src/auditor/checks/history-check.js';
 import { encode } from '../../src/base/cbor.js';
 import { GrowingStretch } from '../../src/history/stretch.js';
 import { historyIn, StretchFiles } from '../../src/store/index.js';

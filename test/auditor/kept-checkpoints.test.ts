@@ -3,8 +3,8 @@
 import test from 'ava';
 import { TreeEdge } from '../../src/audit/tree.js';
 import { gap } from '../../src/auditor/audit-report.js';
-import { KeptCheckpoints } from '../../src/auditor/kept-checkpoints.js';
-import { checkpointPolicy, type CheckpointPolicy } from '../../src/verify/checkpoint-policy.js';
+import { KeptCheckpoints } from '../../src/auditor/checks/kept-checkpoints.js';
+import { checkpointPolicy, type CheckpointPolicy } from '../../src/verify/log/checkpoint-policy.js';
 import { logKey, ORIGIN, signedNote, testPolicy } from '../verify/log-keys.js';
 
 const first = testPolicy();

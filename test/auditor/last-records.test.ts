@@ -3,10 +3,10 @@
 import test from 'ava';
 import { Ledger } from '../../src/audit/ledger.js';
 import type { LedgerReader } from '../../src/audit/tile-reader.js';
-import type { ConsensusLog } from '../../src/auditor/consensus-log.js';
-import { addLastRecords, type LedgerState } from '../../src/auditor/last-records.js';
+import type { ConsensusLog } from '../../src/auditor/offline/consensus-log.js';
+import { addLastRecords, type LedgerState } from '../../src/auditor/offline/last-records.js';
 import { restoreAuthority } from '../../src/authority/authority.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { logIndex, term } from '../../src/raft/types.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { hex } from '../verify/random.js';

@@ -1,10 +1,10 @@
 /** Restrictions of one device in a long log are found by what its measurements count, and none is missed. */
 
 import test from 'ava';
-import { restrictionsAfter, restrictionsBetween, type Counted } from '../../src/auditor/late-restrictions.js';
-import type { LogSource } from '../../src/auditor/receipt-from-log.js';
-import { readMeasurementRecord } from '../../src/verify/audit-records.js';
-import { readRestriction } from '../../src/verify/restriction.js';
+import { restrictionsAfter, restrictionsBetween, type Counted } from '../../src/auditor/evidence/late-restrictions.js';
+import type { LogSource } from '../../src/auditor/evidence/receipt.js';
+import { readMeasurementRecord } from '../../src/verify/log/audit-records.js';
+import { readRestriction } from '../../src/verify/moment/restriction.js';
 import { S, factsOf, type Cluster, bornAt } from '../authority/cluster.js';
 
 /** Two devices that are measured in turn, and both stopped and released in some of the rounds. */

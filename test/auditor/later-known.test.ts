@@ -1,7 +1,7 @@
 /** Which of the later known corrections say something of a certificate. */
 
 import test from 'ava';
-import { bearsOn } from '../../src/auditor/later-known.js';
+import { bearsOn } from '../../src/auditor/evidence/later-known.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { parseUtc } from '../../src/time/utc-label.js';
 

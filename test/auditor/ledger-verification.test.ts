@@ -6,10 +6,10 @@ import {
   type LedgerExpectations,
   type LedgerFindingCode,
   type LedgerReport,
-} from '../../src/auditor/ledger-verification.js';
+} from '../../src/auditor/checks/ledger-verification.js';
 import type { LedgerImage, LedgerStore } from '../../src/audit/storage.js';
 import type { TreeHead } from '../../src/audit/types.js';
-import { EMPTY_ROOT } from '../../src/verify/merkle.js';
+import { EMPTY_ROOT } from '../../src/verify/log/merkle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { ORIGIN, signedNote, testPolicy } from '../verify/log-keys.js';
 import { Random } from '../verify/random.js';

@@ -1,7 +1,7 @@
 /** An auditor who reads the log leaf by leaf comes to the same members as the cluster. */
 
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 

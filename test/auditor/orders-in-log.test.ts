@@ -2,7 +2,7 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
 import { bytesOf, hexOf } from '../../src/base/bytes.js';

@@ -1,8 +1,8 @@
 /** Evidence of an audit that no node remembers any more. */
 
 import test from 'ava';
-import { receiptFromLog, receiptOf } from '../../src/auditor/receipt-from-log.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
+import { receiptFromLog, receiptOf } from '../../src/auditor/evidence/receipt.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';

@@ -1,13 +1,13 @@
 /** What is asked of every record, and what not where others are missing. */
 
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
-import { leafHash } from '../../src/verify/merkle.js';
-import { assembleStatement, statementToBeSigned } from '../../src/verify/signed-statement.js';
-import { encodeStatement, type TimeAuditStatement } from '../../src/verify/statement.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
+import { assembleStatement, statementToBeSigned } from '../../src/verify/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '../../src/verify/certificate/statement.js';
 import { S, clusterId, factsOf, sessionId, signedFacts } from '../authority/cluster.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 import { born, genesisFixture } from '../verify/genesis-fixture.js';

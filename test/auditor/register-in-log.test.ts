@@ -1,7 +1,7 @@
 /** What an auditor notices of the register: an entry or a step that is missing. */
 
 import test from 'ava';
-import { RegisterInLog } from '../../src/auditor/register-in-log.js';
+import { RegisterInLog } from '../../src/auditor/checks/register.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { Cluster, genesisOf } from '../authority/cluster.js';

@@ -3,10 +3,10 @@
 import test from 'ava';
 import type { RecordedState } from '../../src/audit/kept-snapshot.js';
 import { TreeEdge } from '../../src/audit/tree.js';
-import { replayLog, type ReplayOptions } from '../../src/auditor/replay.js';
+import { replayLog, type ReplayOptions } from '../../src/auditor/checks/replay.js';
 import { logIndex, term } from '../../src/raft/types.js';
 import { taiNs } from '../../src/time/types.js';
-import { leafHash } from '../../src/verify/merkle.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 
 /** A node whose log was trimmed up to the entry before the record of its snapshot, as a copied directory shows it. */

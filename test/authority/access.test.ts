@@ -5,7 +5,7 @@ import { deviceIdOf } from '../../src/authority/orders/register-client.js';
 import test from 'ava';
 import type { Role } from '../../src/verify/identity.js';
 import { restoreAuthority } from '../../src/authority/authority.js';
-import { encodeCommand, type Happened } from '../../src/authority/commands.js';
+import { encodeCommand, type Happened } from '../../src/authority/commands/commands.js';
 import { MAX_STATEMENTS, OLDEST_VERSION } from '../../src/authority/state.js';
 import { stopStatement } from '../../src/sdk/core/statements.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';

@@ -4,7 +4,7 @@ import test from 'ava';
 import type { Approvals } from '../../src/authority/model.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { MAX_WAITING_EACH } from '../../src/authority/state.js';
-import { WAITS } from '../../src/authority/waiting-orders.js';
+import { WAITS } from '../../src/authority/approval/waiting-orders.js';
 import { concat } from '../../src/base/bytes.js';
 import { decode, type CborMap, type CborValue } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { restoreAuthority } from '../../src/authority/authority.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { taiNs } from '../../src/time/types.js';
 import { Cluster } from './cluster.js';

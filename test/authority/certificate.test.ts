@@ -3,15 +3,15 @@
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
 import test from 'ava';
-import type { Command } from '../../src/authority/commands.js';
+import type { Command } from '../../src/authority/commands/commands.js';
 import { policyOfGenesis } from '../../src/authority/policy.js';
 import { AuthorityError } from '../../src/authority/errors.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import type { Audit, MeasurementFacts } from '../../src/authority/model.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { taaOids } from '../../src/base/oids.js';
-import { verifyStatement } from '../../src/verify/signed-statement.js';
+import { verifyStatement } from '../../src/verify/certificate/signed-statement.js';
 import { born, genesisFixture, clusterId } from '../verify/genesis-fixture.js';
 import { MembersFixture } from '../verify/membership-fixture.js';
 import { Cluster, MS, S, factsOf, sessionId, signedFacts } from './cluster.js';

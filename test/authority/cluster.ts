@@ -6,31 +6,31 @@
 import { birthAuthority, restoreAuthority, type AuthorityDeps } from '../../src/authority/authority.js';
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import type { Applied, Authority, AuthorityEvent, Configuration } from '../../src/authority/api.js';
-import { encodeCommand, type Command, type Happened } from '../../src/authority/commands.js';
+import { encodeCommand, type Command, type Happened } from '../../src/authority/commands/commands.js';
 import type { Audit, MeasurementFacts } from '../../src/authority/model.js';
-import type { StatementCodec } from '../../src/authority/statements.js';
+import type { StatementCodec } from '../../src/authority/audits/statements.js';
 import { readingsStatement } from '../../src/sdk/core/statements.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { OLDEST_VERSION } from '../../src/authority/state.js';
-import { needsSeal, sealed as seal, toBeSealed } from '../../src/authority/seal.js';
-import { ed25519Spki } from '../../src/verify/checkpoint-policy.js';
+import { needsSeal, sealed as seal, toBeSealed } from '../../src/authority/commands/seal.js';
+import { ed25519Spki } from '../../src/verify/log/checkpoint-policy.js';
 import { probeNonce } from '../../src/verify/device-statements.js';
 import { concat, equalBytes } from '../../src/base/bytes.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
 import { sha256, type SignatureVerifier } from '../../src/base/crypto.js';
-import { nodesOf } from '../../src/verify/checkpoint-policy.js';
+import { nodesOf } from '../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../src/verify/checkpoint.js';
+} from '../../src/verify/log/checkpoint.js';
 import type { Genesis } from '../../src/verify/genesis.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
-import type { Member } from '../../src/verify/membership.js';
-import { formatNote } from '../../src/verify/note.js';
-import { encodeStatement } from '../../src/verify/statement.js';
+import type { Member } from '../../src/verify/members/membership.js';
+import { formatNote } from '../../src/verify/log/note.js';
+import { encodeStatement } from '../../src/verify/certificate/statement.js';
 import { describeConfiguration } from '../../src/raft/configuration.js';
 import { encodeMembership, incarnationOf, type Learner, type Voter } from '../../src/raft/membership.js';
 import { logIndex, nodeId, term, type Entry } from '../../src/raft/types.js';

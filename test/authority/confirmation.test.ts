@@ -3,7 +3,7 @@
 import test from 'ava';
 import type { Audit } from '../../src/authority/model.js';
 import { durNs } from '../../src/time/types.js';
-import { decodeStatement } from '../../src/verify/statement.js';
+import { decodeStatement } from '../../src/verify/certificate/statement.js';
 import type { Cluster } from './cluster.js';
 import { MS, factsOf, keyOf } from './cluster.js';
 import { comparison, confirmByPeers } from './confirmation-story.js';

@@ -1,9 +1,9 @@
 /** What the audited device itself signs: with the keys of a node alone, nobody can speak for it. */
 
 import test from 'ava';
-import { encodeCommand } from '../../src/authority/commands.js';
+import { encodeCommand } from '../../src/authority/commands/commands.js';
 import type { MeasurementFacts } from '../../src/authority/model.js';
-import { SEAL_LASTS, sealed } from '../../src/authority/seal.js';
+import { SEAL_LASTS, sealed } from '../../src/authority/commands/seal.js';
 import { readingsStatement, stopStatement } from '../../src/sdk/core/statements.js';
 import { taiNs } from '../../src/time/types.js';
 import { Cluster, S, clusterId, factsOf, keyOf, runOf, sessionId, sign, signedFacts } from './cluster.js';

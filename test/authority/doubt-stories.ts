@@ -1,6 +1,6 @@
 /** Commands that tests about doubts share. */
 
-import type { Command } from '../../src/authority/commands.js';
+import type { Command } from '../../src/authority/commands/commands.js';
 import { taiNs, type ClockState } from '../../src/time/types.js';
 
 /** A node's report that its clock changed its state. @param reading what that clock showed */

@@ -1,12 +1,12 @@
 /** Doubts in the state machine: what causes them, who may change them, and when their root is recorded. */
 
 import test from 'ava';
-import type { Happened } from '../../src/authority/commands.js';
+import type { Happened } from '../../src/authority/commands/commands.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import type { CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { taiNs, type ClockState } from '../../src/time/types.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { MAX_CLOCK_DOUBTS_EACH, type KeyUses } from '../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../src/verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../src/verify/doubts/doubts-in-log.js';

@@ -2,7 +2,7 @@
 
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'ava';
-import { decodeCommand } from '../../src/authority/commands.js';
+import { decodeCommand } from '../../src/authority/commands/commands.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { SUPPORTED_VERSION } from '../../src/authority/state.js';
 import { equalBytes } from '../../src/base/bytes.js';

@@ -7,13 +7,13 @@
 import { orderNames } from '../../src/authority/orders/index.js';
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'ava';
-import { decodeCommand, encodeCommand } from '../../src/authority/commands.js';
+import { decodeCommand, encodeCommand } from '../../src/authority/commands/commands.js';
 import { recordCatalogue } from '../../src/authority/records.js';
-import { openSeal } from '../../src/authority/seal.js';
+import { openSeal } from '../../src/authority/commands/seal.js';
 import { SUPPORTED_VERSION } from '../../src/authority/state.js';
-import { testimonyKinds, testimonySince6, testimonySince7 } from '../../src/authority/testimony.js';
+import { testimonyKinds, testimonySince6, testimonySince7 } from '../../src/authority/commands/node-commands.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
-import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../src/verify/recovery.js';
+import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../src/verify/members/recovery.js';
 import { fixture } from '../verify/fixtures.js';
 import { hex } from '../verify/random.js';
 import { bornAt, directoryOf } from './cluster.js';

@@ -2,9 +2,9 @@
 
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
-import type { Command } from '../../src/authority/commands.js';
+import type { Command } from '../../src/authority/commands/commands.js';
 import { taiNs } from '../../src/time/types.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { MembersFixture } from '../verify/membership-fixture.js';

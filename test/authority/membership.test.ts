@@ -4,14 +4,14 @@ import type { Order } from '../../src/authority/orders/index.js';
 import test from 'ava';
 import { raised } from './people-story.js';
 import { birthAuthority } from '../../src/authority/authority.js';
-import { possibleMeasurers, readCheckpoint, verifyCheckpoint } from '../../src/verify/checkpoint.js';
-import { formatNote } from '../../src/verify/note.js';
-import { followMembership, membershipTrust } from '../../src/verify/membership-chain.js';
+import { possibleMeasurers, readCheckpoint, verifyCheckpoint } from '../../src/verify/log/checkpoint.js';
+import { formatNote } from '../../src/verify/log/note.js';
+import { followMembership, membershipTrust } from '../../src/verify/members/membership-chain.js';
 import {
   MAX_MEMBERSHIP_VERSION,
   changeMembership,
   membershipOfGenesis,
-} from '../../src/verify/membership.js';
+} from '../../src/verify/members/membership.js';
 import { hex } from '../verify/random.js';
 import {
   Cluster,

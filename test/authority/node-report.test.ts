@@ -1,7 +1,7 @@
 /** What a node says of itself once a day. */
 
 import test from 'ava';
-import { MAX_LISTED, readNodeReport, type NodeReport } from '../../src/authority/node-report.js';
+import { MAX_LISTED, readNodeReport, type NodeReport } from '../../src/authority/members/node-report.js';
 import { CborReader } from '../../src/base/cbor-reader.js';
 import { taiNs } from '../../src/time/types.js';
 import { Cluster } from './cluster.js';

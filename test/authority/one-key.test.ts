@@ -1,11 +1,11 @@
 /** What one person, or whoever has stolen one key, gets through where two must sign: nothing that two honest people cannot undo. */
 
 import test, { type ExecutionContext } from 'ava';
-import { canApprove } from '../../src/authority/approvals.js';
+import { canApprove } from '../../src/authority/approval/approvals.js';
 import type { Approvals } from '../../src/authority/model.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import type { RefusalReason } from '../../src/authority/refusals.js';
-import { MAX_ATTACHED_EACH } from '../../src/authority/waiting-orders.js';
+import { MAX_ATTACHED_EACH } from '../../src/authority/approval/waiting-orders.js';
 import { concat } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { Random, hex } from '../verify/random.js';

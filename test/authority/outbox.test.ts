@@ -1,7 +1,7 @@
 /** The outbox: what subscribers must be told is on record, and is owed until it has reached them or is too old. */
 
 import test from 'ava';
-import { bornState } from '../../src/authority/birth.js';
+import { bornState } from '../../src/authority/genesis-state.js';
 import {
   MAX_ADDRESSED,
   MAX_NOTICES,
@@ -10,9 +10,9 @@ import {
   noticesTo,
   owe,
   tell,
-} from '../../src/authority/outbox.js';
+} from '../../src/authority/subscribers/outbox.js';
 import { decodeState, encodeState } from '../../src/authority/state-image.js';
-import { Turn } from '../../src/authority/turn.js';
+import { Turn } from '../../src/authority/apply-context.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
 import { taiNs } from '../../src/time/types.js';
 import { hex } from '../verify/random.js';

@@ -2,9 +2,9 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import test from 'ava';
-import { MAX_APPOINTMENTS } from '../../src/authority/people.js';
-import { followMembership, membershipTrust } from '../../src/verify/membership-chain.js';
-import { personNamed } from '../../src/verify/people.js';
+import { MAX_APPOINTMENTS } from '../../src/authority/members/people.js';
+import { followMembership, membershipTrust } from '../../src/verify/members/membership-chain.js';
+import { personNamed } from '../../src/verify/members/people.js';
 import { hex } from '../verify/random.js';
 import { deps, detailOf, eventsOf, keyOf, memberOf, registration, typesOf } from './cluster.js';
 import { appoint, personKey, raised } from './people-story.js';

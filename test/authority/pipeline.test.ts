@@ -1,11 +1,11 @@
 /** The life of an audit as the state machine sees it: exactly-once, in order, one outcome each. */
 
 import test from 'ava';
-import type { Happened } from '../../src/authority/commands.js';
-import { nextSteps, type IssuingClock } from '../../src/authority/issuance.js';
+import type { Happened } from '../../src/authority/commands/commands.js';
+import { nextSteps, type IssuingClock } from '../../src/authority/audits/issuance.js';
 import { REMEMBERED_AUDITS } from '../../src/authority/state.js';
 import { durNs, taiNs } from '../../src/time/types.js';
-import { leafHash } from '../../src/verify/merkle.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
 import { hex } from '../verify/random.js';
 import { Cluster, MS, S, START, eventsOf, factsOf, keyOf, runOf, sessionId, typesOf } from './cluster.js';
 import { raised } from './people-story.js';

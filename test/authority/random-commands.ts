@@ -2,7 +2,7 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
-import { encodeCommand, type Command } from '../../src/authority/commands.js';
+import { encodeCommand, type Command } from '../../src/authority/commands/commands.js';
 import { decode, encode, type CborMap, type CborValue } from '../../src/base/cbor.js';
 import { Random, text } from '../verify/random.js';
 import {

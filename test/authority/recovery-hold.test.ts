@@ -1,13 +1,13 @@
 /** A recovery never loosens anything: what apply does at a recovery from version 7 on, and what an auditor demands of it. */
 
 import test from 'ava';
-import { RecoveriesInLog } from '../../src/auditor/recoveries-in-log.js';
+import { RecoveriesInLog } from '../../src/auditor/checks/recoveries.js';
 import type { Order } from '../../src/authority/orders/index.js';
 import { activeStaff } from '../../src/authority/orders/release-held.js';
 import { firstAuditAt, noticeLeaf, noticeNumber } from '../../src/authority/recovery/numbers.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
 import { taiNs } from '../../src/time/types.js';
-import { readRestriction } from '../../src/verify/restriction.js';
+import { readRestriction } from '../../src/verify/moment/restriction.js';
 import { bornAt, clusterId, factsOf, keyOf, S, sign, typesOf, type Cluster, type Step } from './cluster.js';
 import { appoint, personKey, recoveryFile } from './people-story.js';
 

@@ -1,10 +1,10 @@
 /** The majority is lost for good: what allows one member to go on alone, what it makes of the cluster, and what a verifier sees of it. */
 
 import test from 'ava';
-import { followMembership, membershipTrust } from '../../src/verify/membership-chain.js';
-import { allowanceFault, decodeRecovery } from '../../src/verify/recovery.js';
-import { policyOfMembership } from '../../src/verify/membership.js';
-import { verifyCheckpoint } from '../../src/verify/checkpoint.js';
+import { followMembership, membershipTrust } from '../../src/verify/members/membership-chain.js';
+import { allowanceFault, decodeRecovery } from '../../src/verify/members/recovery.js';
+import { policyOfMembership } from '../../src/verify/members/membership.js';
+import { verifyCheckpoint } from '../../src/verify/log/checkpoint.js';
 import { hex } from '../verify/random.js';
 import { Cluster, deps, detailOf, factsOf, memberOf, typesOf } from './cluster.js';
 import { personKey, raised, recoveryFile } from './people-story.js';

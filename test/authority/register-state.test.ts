@@ -1,10 +1,10 @@
 /** The register in an image: nothing is lost, nothing is done twice, and only what was written is read. */
 
 import test from 'ava';
-import { packEntries, unpackEntries } from '../../src/authority/entry-rows.js';
+import { packEntries, unpackEntries } from '../../src/authority/entries/entry-rows.js';
 import { AuthorityError } from '../../src/authority/errors.js';
 import { PackedList } from '../../src/authority/packed-list.js';
-import { RegisterState } from '../../src/authority/register-state.js';
+import { RegisterState } from '../../src/authority/entries/register-state.js';
 import { encode } from '../../src/base/cbor.js';
 import { decodeMap } from '../../src/base/cbor-reader.js';
 import type { Entry } from '../../src/register/entry.js';

@@ -2,12 +2,12 @@
 
 import test from 'ava';
 import { taiNs } from '../../src/time/types.js';
-import { bornState } from '../../src/authority/birth.js';
+import { bornState } from '../../src/authority/genesis-state.js';
 import type { Order } from '../../src/authority/orders/index.js';
-import { MAX_ENTRIES } from '../../src/authority/entry-rows.js';
-import { nameDocument, openIncident, type NewEntry } from '../../src/authority/register.js';
+import { MAX_ENTRIES } from '../../src/authority/entries/entry-rows.js';
+import { nameDocument, openIncident, type NewEntry } from '../../src/authority/entries/register.js';
 import { decodeState, encodeState } from '../../src/authority/state-image.js';
-import { Turn } from '../../src/authority/turn.js';
+import { Turn } from '../../src/authority/apply-context.js';
 import { sha256 } from '../../src/base/crypto.js';
 import type { Entry } from '../../src/register/entry.js';
 import { hex, text } from '../verify/random.js';

@@ -1,10 +1,10 @@
 /** At the edges of what people and nodes can do, the state can still be restored, and an order is either whole or refused. */
 
 import test from 'ava';
-import { ServiceInLog } from '../../src/auditor/service-in-log.js';
-import { MAX_SPENT_KEYS } from '../../src/authority/spent-keys.js';
+import { ServiceInLog } from '../../src/auditor/checks/interruptions.js';
+import { MAX_SPENT_KEYS } from '../../src/authority/members/revoked-keys.js';
 import { durNs, taiNs } from '../../src/time/types.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { Cluster, genesisOf, keyOf, memberOf, registration, S, typesOf } from './cluster.js';
 
 const born = (): Cluster => new Cluster({ ...genesisOf(), stateMachineVersion: 6 });

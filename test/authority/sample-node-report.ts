@@ -1,6 +1,6 @@
 /** The daily report of a node at which all is as it should be. */
 
-import type { NodeReport } from '../../src/authority/node-report.js';
+import type { NodeReport } from '../../src/authority/members/node-report.js';
 import { durNs } from '../../src/time/types.js';
 
 const DAY = 86_400;

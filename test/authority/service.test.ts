@@ -1,8 +1,8 @@
 /** Interruptions of the service: announced, begun and ended by the time of the log, and no way around the notice but an emergency. */
 
 import test from 'ava';
-import { RecordChecks } from '../../src/auditor/record-checks.js';
-import type { ServiceScope } from '../../src/authority/service.js';
+import { RecordChecks } from '../../src/auditor/checks/record-checks.js';
+import type { ServiceScope } from '../../src/authority/subscribers/interruptions.js';
 import { taiNs } from '../../src/time/types.js';
 import { Cluster, MS, S, factsOf, genesisOf, registration } from './cluster.js';
 import { keyedCluster } from './keyed-cluster.js';

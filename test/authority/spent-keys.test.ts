@@ -5,8 +5,8 @@ import type { Order } from '../../src/authority/orders/index.js';
 import { concat, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
-import { ed25519Spki } from '../../src/verify/checkpoint-policy.js';
-import { encodeUnits } from '../../src/verify/units.js';
+import { ed25519Spki } from '../../src/verify/log/checkpoint-policy.js';
+import { encodeUnits } from '../../src/verify/moment/units.js';
 import { genesisFixture } from '../verify/genesis-fixture.js';
 import {
   Cluster,

@@ -6,7 +6,7 @@ import { taiNs } from '../../src/time/types.js';
 import { concat } from '../../src/base/bytes.js';
 import type { CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { decodeUnits, encodeUnits, unitsOf } from '../../src/verify/units.js';
+import { decodeUnits, encodeUnits, unitsOf } from '../../src/verify/moment/units.js';
 import { text } from '../verify/random.js';
 import { MS, S, factsOf, keyOf, registration, type Cluster, bornAt } from './cluster.js';
 

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { Order } from '../../src/authority/orders/index.js';
-import { changePeople, MAX_PEOPLE, personNamed, type Person } from '../../src/verify/people.js';
+import { changePeople, MAX_PEOPLE, personNamed, type Person } from '../../src/verify/members/people.js';
 import { bornAt, registration, typesOf } from './cluster.js';
 import { appoint, personKey } from './people-story.js';
 

@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import type { Order } from '../../src/authority/orders/index.js';
-import { encodeDetails, type SubscriberDetails } from '../../src/authority/subscriber-details.js';
-import type { NoticeSent } from '../../src/authority/testimony.js';
+import { encodeDetails, type SubscriberDetails } from '../../src/authority/subscribers/details.js';
+import type { NoticeSent } from '../../src/authority/commands/node-commands.js';
 import { concat } from '../../src/base/bytes.js';
 import { encode, type CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';

@@ -1,7 +1,7 @@
 /** Several testimonies of a node in one entry, under one seal: from state machine version 6 on. */
 
 import test from 'ava';
-import { encodeCommand, type Command } from '../../src/authority/commands.js';
+import { encodeCommand, type Command } from '../../src/authority/commands/commands.js';
 import {
   joined,
   MOST_TOGETHER,
@@ -10,9 +10,9 @@ import {
   sealedTogether,
   toBeSealed,
   toBeSealedTogether,
-} from '../../src/authority/seal.js';
+} from '../../src/authority/commands/seal.js';
 import { hexOf } from '../../src/base/bytes.js';
-import { ed25519Spki } from '../../src/verify/checkpoint-policy.js';
+import { ed25519Spki } from '../../src/verify/log/checkpoint-policy.js';
 import {
   bornAt,
   eventsOf,

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { AuditSample, AuditVerdict, MeasurementFacts } from '../../src/authority/model.js';
-import { DRIFT_ALLOWANCE, decide, judge, type Standard } from '../../src/authority/verdict.js';
+import { DRIFT_ALLOWANCE, decide, judge, type Standard } from '../../src/authority/audits/verdict.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { Random } from '../verify/random.js';
 import { MS, S, START, factsOf } from './cluster.js';

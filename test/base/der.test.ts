@@ -3,7 +3,7 @@ import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { createRoot } from '../../src/pki/ca.js';
 import { taiNs } from '../../src/time/types.js';
 import { decodeTime, encodeTime, posixLabel, posixSeconds } from '../../src/base/calendar.js';
-import { readSignedData, CmsError } from '../../src/verify/cms.js';
+import { readSignedData, CmsError } from '../../src/verify/certificate/cms.js';
 import {
   DerError,
   DerReader,
@@ -20,7 +20,7 @@ import {
   utf8String,
 } from '../../src/base/der.js';
 import { taaOids } from '../../src/base/oids.js';
-import { StatementError, decodeStatement } from '../../src/verify/statement.js';
+import { StatementError, decodeStatement } from '../../src/verify/certificate/statement.js';
 import { CertificateError, keyAlgorithm, parseCertificate } from '../../src/base/x509.js';
 import { Random, hex, unhex } from '../verify/random.js';
 

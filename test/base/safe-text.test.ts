@@ -1,11 +1,11 @@
 import test from 'ava';
 import { parse } from 'yaml';
-import { printDocument, printStreamed } from '../../cmd/taactl/output.js';
-import { renderFields } from '../../cmd/taactl/table.js';
+import { printDocument, printStreamed } from '../../cmd/taactl/cli/output/output.js';
+import { renderFields } from '../../cmd/taactl/cli/output/table.js';
 import { csvOf } from '../../src/base/csv.js';
 import { safeLines, safeText } from '../../src/base/safe-text.js';
 import { h, textOf } from '../../src/console/view/html.js';
-import { journalLine } from '../../src/host/journal.js';
+import { journalLine } from '../../src/host/process/logger.js';
 import { fill, parseTemplate } from '../../src/notices/template.js';
 
 const NAME = 'Mirai\u202e KK\r\nverdict\u2028pass\u2066\u009b';

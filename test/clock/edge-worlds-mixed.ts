@@ -4,7 +4,7 @@
  * in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice within its bound.
  */
 
-import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/ntp-packet.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/packets/ntp-packet.js';
 import { builtinLeapTable, posixNsFromTai, withLeap } from '../../src/time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, taiNs } from '../../src/time/types.js';
 import type { ClockReading } from '../../src/time/types.js';

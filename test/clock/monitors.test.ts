@@ -1,8 +1,8 @@
 /** Roles: references alone steer; monitors only make an abnormal reference known. */
 import test from 'ava';
-import { verdictOf } from '../../src/clock/core/monitors.js';
-import type { MonitorView } from '../../src/clock/core/monitors.js';
-import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/ntp-packet.js';
+import { verdictOf } from '../../src/clock/core/sources/monitors.js';
+import type { MonitorView } from '../../src/clock/core/sources/monitors.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/packets/ntp-packet.js';
 import { posixNsFromTai } from '../../src/time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, monoNs } from '../../src/time/types.js';
 import type { ReferenceAnomaly } from '../../src/time/types.js';

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { TransitionEvent } from '../../src/clock/core/events.js';
-import { OutlierWatch } from '../../src/clock/core/outlier-watch.js';
+import { OutlierWatch } from '../../src/clock/core/sources/outlier-monitor.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import type { Sample } from '../../src/clock/core/sample.js';
 import { monoNs, NS_PER_MS } from '../../src/time/types.js';

@@ -10,8 +10,8 @@ import {
   posixNsFromNtp,
   refidFromText,
   refidText,
-} from '../../src/clock/core/ntp-packet.js';
-import type { NtpPacket } from '../../src/clock/core/ntp-packet.js';
+} from '../../src/clock/core/packets/ntp-packet.js';
+import type { NtpPacket } from '../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import { judge, packetTests } from '../../src/clock/core/verdict.js';
 import type { Exchange, JudgeLimits, PacketTest } from '../../src/clock/core/verdict.js';

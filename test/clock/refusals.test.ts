@@ -1,8 +1,8 @@
 /** A source whose time cannot be used is told once, with the reason and what to do; and when it can be used again. */
 import test from 'ava';
 import type { RejectionTest } from '../../src/clock/core/events.js';
-import { refusalReasons, refusalText } from '../../src/clock/core/refusal-reasons.js';
-import { RefusalWatch } from '../../src/clock/core/refusal-watch.js';
+import { refusalReasons, refusalText } from '../../src/clock/core/sources/refusal-reasons.js';
+import { RefusalWatch } from '../../src/clock/core/sources/refusal-monitor.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import { NS_PER_S, monoNs } from '../../src/time/types.js';
 import { SimulatedWorld } from './simulated-world.js';

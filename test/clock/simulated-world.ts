@@ -6,13 +6,13 @@
 
 import { Discipline } from '../../src/clock/core/discipline.js';
 import type { ClockEffect, ClockInput, DisciplineConfig, Moment } from '../../src/clock/core/inputs.js';
-import type { OperatorLeap } from '../../src/clock/core/leap-policy.js';
-import type { SourceConfig } from '../../src/clock/core/source.js';
+import type { OperatorLeap } from '../../src/clock/core/leap/leap-policy.js';
+import type { SourceConfig } from '../../src/clock/core/sources/source.js';
 import type { ClockEvent } from '../../src/clock/core/events.js';
 import { freshMemory } from '../../src/clock/core/memory.js';
 import type { ClockMemory } from '../../src/clock/core/memory.js';
-import { encodeNtp, nsFromShort, ntpFromPosixNs, refidFromText } from '../../src/clock/core/ntp-packet.js';
-import type { NtpPacket } from '../../src/clock/core/ntp-packet.js';
+import { encodeNtp, nsFromShort, ntpFromPosixNs, refidFromText } from '../../src/clock/core/packets/ntp-packet.js';
+import type { NtpPacket } from '../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../src/clock/core/profile.js';
 import { readingAt } from '../../src/clock/core/reading.js';

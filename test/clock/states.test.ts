@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Random } from './random.js';
 import { SimulatedWorld, symmetricPath } from './simulated-world.js';
-import { AddressWatch } from '../../src/clock/core/address-watch.js';
+import { AddressWatch } from '../../src/clock/core/sources/address-monitor.js';
 import {
   afterKiss,
   fullBudget,
@@ -16,7 +16,7 @@ import { machineStep } from '../../src/clock/core/machine.js';
 import type { Assessment, Machine, MachineEvent, MachineLimits } from '../../src/clock/core/machine.js';
 import { freshMemory } from '../../src/clock/core/memory.js';
 import { isServing } from '../../src/clock/core/peer-relation.js';
-import { SourcePolling } from '../../src/clock/core/polling.js';
+import { SourcePolling } from '../../src/clock/core/sources/polling.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { clockStates, monoNs, NS_PER_S } from '../../src/time/types.js';

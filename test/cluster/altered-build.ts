@@ -64,7 +64,7 @@ export function alteredBuild(
  */
 export const killAtStep: readonly Alteration[] = [
   {
-    file: 'src/host/world.js',
+    file: 'src/host/environment.js',
     find: 'hooks: {',
     replace: `hooks: {
       event: (event) => testStep(event.kind),
@@ -72,7 +72,7 @@ export const killAtStep: readonly Alteration[] = [
       published: () => testStep('published'),`,
   },
   {
-    file: 'src/host/world.js',
+    file: 'src/host/environment.js',
     find: 'export async function openWorld(',
     replace: `import { readFileSync as testRead, renameSync as testRename } from 'node:fs';
 function testStep(step) {

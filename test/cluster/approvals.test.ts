@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { fingerprintOf } from '../../cmd/taactl/answers.js';
+import { fingerprintOf } from '../../cmd/taactl/cli/answers.js';
 import type { Holder } from '../../src/lab/cluster-files.js';
 import { LabCluster } from '../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';

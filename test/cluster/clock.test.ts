@@ -237,7 +237,7 @@ test.serial(
     // It presents a statement that somebody else has signed as the administrator's.
     const build = alteredBuild([
       {
-        file: 'src/node/own-testimony.js',
+        file: 'src/node/proposing/node-commands.js',
         find: 'const { statement, signature, signer, algorithm, body, bodySalt } = command;',
         replace: `const { statement, signature, algorithm, body, bodySalt } = command;
         const signer = 'administrator';`,

@@ -6,11 +6,11 @@ import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { decode } from '../../src/base/cbor.js';
 import type { CborMap } from '../../src/base/cbor.js';
 import { isMap } from '../../src/base/cbor-reader.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import { leafHash, nodeHash } from '../../src/verify/merkle.js';
-import { decodeReceipt } from '../../src/verify/receipt.js';
+import { leafHash, nodeHash } from '../../src/verify/log/merkle.js';
+import { decodeReceipt } from '../../src/verify/log/receipt.js';
 import { wholeLog } from './one-node.js';
 
 export interface Examination {

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
-import { describeProgram, everyCommand } from '../../cmd/taactl/description.js';
+import { describeProgram, everyCommand } from '../../cmd/taactl/commands/completion/description.js';
 import { findPackageRoot } from '../../src/files/package-root.js';
 import { startReferenceServer } from '../../src/lab/reference-server.js';
 import { runnableBlocks } from '../taactl/documents.js';

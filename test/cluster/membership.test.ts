@@ -4,7 +4,7 @@
  * refused.
  */
 
-import type { MembershipOrder } from '../../src/verify/membership-orders.js';
+import type { MembershipOrder } from '../../src/verify/members/membership-orders.js';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,10 +14,10 @@ import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../src/lab/taad-process.js';
 import { signAndSubmit } from '../../src/operator/ordering.js';
 import { type VerifiedCertificate } from '../../src/sdk/index.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import { decodeReceipt } from '../../src/verify/receipt.js';
+import { decodeReceipt } from '../../src/verify/log/receipt.js';
 import type { GetStatusResponse__Output } from '../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { newNode, type NewNode } from './new-node.js';
 import { clockOf } from './one-node.js';

@@ -9,7 +9,7 @@ import { freePorts } from '../../src/lab/ports.js';
 import { TaadProcess } from '../../src/lab/taad-process.js';
 import { readMemberFile } from '../../src/operator/genesis-making.js';
 import { issueNode, openAuthorityDirectory } from '../../src/operator/issuing.js';
-import type { Member, MemberRole } from '../../src/verify/membership.js';
+import type { Member, MemberRole } from '../../src/verify/members/membership.js';
 
 export interface NewNode {
   readonly member: Member;

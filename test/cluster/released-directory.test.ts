@@ -8,7 +8,7 @@ import type { LedgerImage } from '../../src/audit/storage.js';
 import { encode } from '../../src/base/cbor.js';
 import type * as StoreModule from '../../src/store/data-directory.js';
 import { openDataDirectory, type DataDirectory } from '../../src/store/data-directory.js';
-import { moveLedger } from '../../src/store/ledger-move.js';
+import { moveLedger } from '../../src/store/ledger/move.js';
 import { asked, diskEngines, genesis, temporaryDirectory } from '../store/harness.js';
 import { releasedProgram } from './released-program.js';
 

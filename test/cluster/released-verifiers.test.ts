@@ -1,8 +1,8 @@
 /** The verifier of the last release reads new evidence as long as no doubt applies, and refuses a bracket with a doubt. */
 
 import test from 'ava';
-import { withDoubt } from '../../src/auditor/evidence-source.js';
-import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
+import { withDoubt } from '../../src/auditor/evidence/source.js';
+import { receiptFromLog } from '../../src/auditor/evidence/receipt.js';
 import { audited, bracketOf, made, thefts, token } from '../verify/answer-stories.js';
 import { AuditedDevice } from '../verify/audited-device.js';
 import { releasedProgram, RELEASES } from './released-program.js';

@@ -10,7 +10,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { exitCodes } from '../../cmd/taactl/outcome.js';
+import { exitCodes } from '../../cmd/taactl/cli/outcome.js';
 import { runTaactl } from '../../cmd/taactl/program.js';
 import type { Holder, NodePorts } from '../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';

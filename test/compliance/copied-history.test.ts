@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { CopiedHistory } from '../../src/auditor/copied-history.js';
+import { CopiedHistory } from '../../src/auditor/offline/copied-history.js';
 import { jsonOf } from '../../src/compliance/core/table-json.js';
 import { gatherTable } from '../../src/compliance/gather.js';
 import { schemes } from '../../src/compliance/core/schemes/index.js';

@@ -1,8 +1,8 @@
 /** An operator who does the least that could turn a row green, and what the table makes of it. */
 
 import test from 'ava';
-import { overviewOf } from '../../cmd/taactl/compliance-text.js';
-import type { NodeReport, Safeguards } from '../../src/authority/node-report.js';
+import { overviewOf } from '../../cmd/taactl/commands/compliance/text.js';
+import type { NodeReport, Safeguards } from '../../src/authority/members/node-report.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { isPublic } from '../../src/compliance/core/addresses.js';

@@ -1,11 +1,11 @@
 /** The table of the criteria, over stories of the state machine. */
 
 import test from 'ava';
-import type { NodeReport } from '../../src/authority/node-report.js';
+import type { NodeReport } from '../../src/authority/members/node-report.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { schemeNames, schemes } from '../../src/compliance/core/schemes/index.js';
 import { colourAt, rowsOf } from '../../src/compliance/core/table.js';
-import { ComplianceWatch } from '../../src/host/compliance-watch.js';
+import { ComplianceWatch } from '../../src/host/monitors/compliance.js';
 import type { DrillDays } from '../../src/register/drills.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../src/register/kinds.js';
 import { durNs, taiNs } from '../../src/time/types.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { findPackageRoot } from '../../src/files/package-root.js';
-import { Metrics } from '../../src/host/metrics.js';
+import { Metrics } from '../../src/host/metrics/index.js';
 import { snapshot } from '../rpc/metrics-snapshot.js';
 
 const root = findPackageRoot();

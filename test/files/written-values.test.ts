@@ -2,7 +2,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';
-import { formatNs, formatSpan, utc } from '../../cmd/taactl/durations.js';
+import { formatNs, formatSpan, utc } from '../../cmd/taactl/cli/durations.js';
 import { readInstant } from '../../src/files/written-instant.js';
 import { readLength } from '../../src/files/written-length.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';

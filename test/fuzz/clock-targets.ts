@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseChronyConf } from '../../src/clock/core/chrony-conf.js';
-import { decodeChronydReply, toChronyFloat } from '../../src/clock/core/chronyd-packets.js';
-import type { ChronydRequest } from '../../src/clock/core/chronyd-packets.js';
-import { hostTests, judgeHostReport } from '../../src/clock/core/host-report.js';
+import { parseChronyConf } from '../../src/clock/core/host/chrony-conf.js';
+import { decodeChronydReply, toChronyFloat } from '../../src/clock/core/packets/chronyd-packets.js';
+import type { ChronydRequest } from '../../src/clock/core/packets/chronyd-packets.js';
+import { hostTests, judgeHostReport } from '../../src/clock/core/host/host-report.js';
 import { decodeMemory, encodeMemory, freshMemory } from '../../src/clock/core/memory.js';
 import {
   MAX_PACKET_BYTES,
@@ -17,7 +17,7 @@ import {
   encodeRequest,
   ntpFromPosixNs,
   refidFromText,
-} from '../../src/clock/core/ntp-packet.js';
+} from '../../src/clock/core/packets/ntp-packet.js';
 import {
   appendAuthenticator,
   carriesIdentifier,
@@ -26,22 +26,22 @@ import {
   fieldTypes,
   readFields,
   sealedAnswer,
-} from '../../src/clock/core/nts-fields.js';
+} from '../../src/clock/core/packets/nts-fields.js';
 import {
   MAX_COOKIES,
   MAX_COOKIE_BYTES,
   decodeKeResponse,
   keMessageComplete,
-} from '../../src/clock/core/nts-records.js';
+} from '../../src/clock/core/packets/nts-records.js';
 import {
   decodePeerPacket,
   encodePeerPacket,
   PEER_PACKET_BYTES,
   PEER_PACKET_COVERED,
-} from '../../src/clock/core/peer-packet.js';
+} from '../../src/clock/core/packets/peer-packet.js';
 import { profiles } from '../../src/clock/core/profile.js';
 import { judge, packetTests } from '../../src/clock/core/verdict.js';
-import { parseVmClock, VMCLOCK_HEAD_BYTES } from '../../src/clock/core/vmclock.js';
+import { parseVmClock, VMCLOCK_HEAD_BYTES } from '../../src/clock/core/packets/vmclock.js';
 import { makeMac } from '../../src/clock/mac.js';
 import { seal } from '../../src/clock/nts/aead.js';
 import { PeerKeyAgreement, decodeOffer, encodeOffer } from '../../src/clock/peer-keys.js';

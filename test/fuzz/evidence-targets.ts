@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { decodeBracket, encodeBracket } from '../../src/verify/bracket.js';
+import { decodeBracket, encodeBracket } from '../../src/verify/moment/bracket.js';
 import { bytesOf, concat, equalBytes } from '../../src/base/bytes.js';
 import { CborError } from '../../src/base/cbor.js';
 import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../src/base/der.js';
@@ -14,7 +14,7 @@ import {
   readToken,
   readUnitCertificate,
 } from '../../src/verify/time-stamp-token.js';
-import { decodeUnits } from '../../src/verify/units.js';
+import { decodeUnits } from '../../src/verify/moment/units.js';
 import { fixture } from '../verify/fixtures.js';
 import { inBer } from '../verify/token-maker.js';
 import { must, type FuzzTarget } from './target.js';

@@ -4,8 +4,8 @@ import { eachAuditIn } from '../../src/history/past-audits.js';
 import { recordsIn } from '../../src/history/past-records.js';
 import { GrowingStretch } from '../../src/history/stretch.js';
 import { trendIn } from '../../src/history/trend.js';
-import type { HistoryDoor } from '../../src/rpc/doors.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import type { HistoryDoor } from '../../src/rpc/backend.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { encode } from '../../src/base/cbor.js';
 import { encodePastAudits } from '../../src/wire/past-audits.js';
 

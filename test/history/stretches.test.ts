@@ -5,7 +5,7 @@ import { outlineOf, StoredStretch } from '../../src/history/stored-stretch.js';
 import { GrowingStretch, type Stretch } from '../../src/history/stretch.js';
 import { trendIn } from '../../src/history/trend.js';
 import { durNs } from '../../src/time/types.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { MS, S } from '../authority/cluster.js';
 import { comparison } from '../authority/confirmation-story.js';
 import { recover, releasing } from '../report/concern-stories.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { AlarmAges } from '../../src/host/alarm-ages.js';
+import { AlarmAges } from '../../src/host/metrics/alarm-ages.js';
 
 test('an alarm has an age until it is called off, and every notice goes on to the journal', (t) => {
   const journal: string[] = [];

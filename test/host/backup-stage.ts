@@ -7,14 +7,14 @@ import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
 import { encodeKept } from '../../src/audit/kept-snapshot.js';
 import { Ledger } from '../../src/audit/ledger.js';
-import { auditDirectory } from '../../src/auditor/directory-audit.js';
-import type { DirectoryReport } from '../../src/auditor/directory-report.js';
+import { auditDirectory } from '../../src/auditor/offline/audit.js';
+import type { DirectoryReport } from '../../src/auditor/offline/report.js';
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { concat, hexOf } from '../../src/base/bytes.js';
 import { nodeVerifier, sha256 } from '../../src/base/crypto.js';
-import { backUp, type BackupOptions, type Telling } from '../../src/host/backup.js';
-import { restore } from '../../src/host/restore.js';
+import { backUp, type BackupOptions, type Telling } from '../../src/host/backup/index.js';
+import { restore } from '../../src/host/backup/restore.js';
 import { clusterFiles } from '../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
 import { readKeyFile } from '../../src/pki/key-store.js';
@@ -23,16 +23,16 @@ import { logIndex, term } from '../../src/raft/types.js';
 import { asked, openDataDirectory, type DiskEngine } from '../../src/store/index.js';
 import { taiFromDate } from '../../src/time/leap-table.js';
 import { taiNs } from '../../src/time/types.js';
-import { nodesOf } from '../../src/verify/checkpoint-policy.js';
+import { nodesOf } from '../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../src/verify/checkpoint.js';
+} from '../../src/verify/log/checkpoint.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import { formatNote } from '../../src/verify/note.js';
+import { formatNote } from '../../src/verify/log/note.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
 import { Cluster, S, TERM } from '../authority/cluster.js';
 import { directoryFor } from '../directory-for.js';

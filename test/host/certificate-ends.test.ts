@@ -1,7 +1,7 @@
 /** Certificates that end are told of in time, with what to do. */
 
 import test from 'ava';
-import { certificateEnds, endWarnings, EndsTeller } from '../../src/host/certificate-ends.js';
+import { certificateEnds, endWarnings, EndsTeller } from '../../src/host/keys/certificate-expiry.js';
 import { born, genesisFixture } from '../verify/genesis-fixture.js';
 
 const [member] = genesisFixture().genesis.members;

@@ -3,8 +3,8 @@
 import test from 'ava';
 import type { AnomalyEvent, ClockService, ClockStatus } from '../../src/clock/index.js';
 import { profiles } from '../../src/clock/core/profile.js';
-import { budgetConcern, ClockConcerns } from '../../src/host/clock-concerns.js';
-import { wrongClock } from '../../src/host/host-clock.js';
+import { budgetConcern, ClockConcerns } from '../../src/host/timekeeping/concerns.js';
+import { wrongClock } from '../../src/host/timekeeping/host-clock.js';
 import type { ClockState } from '../../src/time/types.js';
 import { NS_PER_S, monoNs } from '../../src/time/types.js';
 import { SimulatedWorld } from '../clock/simulated-world.js';

@@ -2,9 +2,9 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { ClockConfig } from '../../src/host/clock-config.js';
-import { ConfigError } from '../../src/host/config-section.js';
-import { parseConfig } from '../../src/host/config.js';
+import type { ClockConfig } from '../../src/host/config/clock.js';
+import { ConfigError } from '../../src/host/config/section.js';
+import { parseConfig } from '../../src/host/config/index.js';
 import { directoryFor } from '../directory-for.js';
 
 function clockOf(folder: string, clock: string, lab = false): ClockConfig {

@@ -1,7 +1,7 @@
 /** Whose clocks a node compares with its own, and where it finds them. */
 
 import test from 'ava';
-import { clockPeersOf, connectClockPeers } from '../../src/host/clock-peers.js';
+import { clockPeersOf, connectClockPeers } from '../../src/host/timekeeping/peers.js';
 import type { PeersConfig } from '../../src/clock/core/peers.js';
 import type { PeerDirectory, PeerNetwork } from '../../src/node/peer-network.js';
 

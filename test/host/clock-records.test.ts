@@ -3,8 +3,8 @@
 import test from 'ava';
 import type { AnomalyEvent, ClockEvent, ClockService } from '../../src/clock/index.js';
 import type { NodeCore } from '../../src/node/node.js';
-import type { ClockConfig } from '../../src/host/clock-config.js';
-import { ClockRecords } from '../../src/host/clock-records.js';
+import type { ClockConfig } from '../../src/host/config/clock.js';
+import { ClockRecords } from '../../src/host/timekeeping/records.js';
 import { monoNs } from '../../src/time/types.js';
 
 const anomaly = (code: AnomalyEvent['code'], source: string | null, detail: string): ClockEvent => ({

@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { collectorFlags } from '../../src/host/collector.js';
+import { collectorFlags } from '../../src/host/process/gc-flags.js';
 import { nodeBinary } from '../cluster/node-binary.js';
 
 test('this version of Node knows every setting of the collector', (t) => {

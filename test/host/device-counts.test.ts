@@ -1,5 +1,5 @@
 import test from 'ava';
-import { countDevices } from '../../src/host/device-counts.js';
+import { countDevices } from '../../src/host/metrics/device-counts.js';
 import { Cluster, factsOf, MS, S } from '../authority/cluster.js';
 
 /** An audit of a clock that is `offset` off, as far as it goes. */

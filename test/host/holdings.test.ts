@@ -1,7 +1,7 @@
 import test from 'ava';
 import { hexOf } from '../../src/base/bytes.js';
 import { encode, type CborObject } from '../../src/base/cbor.js';
-import { Holdings } from '../../src/host/holdings.js';
+import { Holdings } from '../../src/host/backends/subscriber-index.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { fakeHistory } from '../history/fake-history.js';
 

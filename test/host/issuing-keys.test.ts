@@ -3,12 +3,12 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { keyDigest } from '../../src/authority/spent-keys.js';
+import { keyDigest } from '../../src/authority/members/revoked-keys.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import type { NodeConfig } from '../../src/host/config.js';
-import { issuingFilesIn, openKeys } from '../../src/host/credentials.js';
-import { IssuingKeys } from '../../src/host/issuing-keys.js';
-import { operatorMessage } from '../../src/host/failure.js';
+import type { NodeConfig } from '../../src/host/config/index.js';
+import { issuingFilesIn, openKeys } from '../../src/host/keys/credentials.js';
+import { IssuingKeys } from '../../src/host/keys/issuing-keys.js';
+import { operatorMessage } from '../../src/host/process/failure.js';
 import { openKeyDirectory, succeedKeyFile } from '../../src/pki/key-store.js';
 import { directoryFor } from '../directory-for.js';
 

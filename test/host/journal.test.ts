@@ -2,8 +2,8 @@
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import test from 'ava';
-import { journalLine, leadsToJournald } from '../../src/host/journal.js';
-import { LeaderWatch } from '../../src/host/leader-watch.js';
+import { journalLine, leadsToJournald } from '../../src/host/process/logger.js';
+import { LeaderWatch } from '../../src/host/monitors/leader.js';
 import { nodeId, term } from '../../src/raft/types.js';
 
 test('a line begins as it always did, and ends with level and node', (t) => {

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { MAX_LAB_ITEMS } from '../../src/authority/testimony.js';
-import type { CommandResult } from '../../src/node/proposals.js';
-import { LabAppends } from '../../src/host/lab-appends.js';
+import { MAX_LAB_ITEMS } from '../../src/authority/commands/node-commands.js';
+import type { CommandResult } from '../../src/node/proposing/proposals.js';
+import { LabAppends } from '../../src/host/backends/lab-appends.js';
 
 /** Laboratory appends whose commands and ends of turns the test holds in its hands. */
 class Bench {

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { LastEnd } from '../../src/host/last-end.js';
+import { LastEnd } from '../../src/host/process/last-exit.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-last-end-'));
 test.after.always(() => rmSync(directory, { recursive: true, force: true }));

@@ -7,9 +7,9 @@ import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '../../src/base/bytes.js';
 import { askServerClock } from '../../src/clock/index.js';
-import { hostFacts } from '../../src/host/host-facts.js';
-import { installedFiles } from '../../src/host/installed-files.js';
-import { trackedSince } from '../../src/host/node-report.js';
+import { hostFacts } from '../../src/host/reporting/host-facts.js';
+import { installedFiles } from '../../src/host/reporting/installed-files.js';
+import { trackedSince } from '../../src/host/reporting/node-report.js';
 import { startReferenceServer } from '../../src/lab/reference-server.js';
 
 function folderWith(t: ExecutionContext, files: Readonly<Record<string, string>>): string {

@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { ConfigError, rootSection } from '../../src/host/config-section.js';
+import { ConfigError, rootSection } from '../../src/host/config/section.js';
 import { unusableFiles } from '../../src/host/delivery/secrets.js';
-import { noticeConfigWarnings, readNotices } from '../../src/host/notice-config.js';
+import { noticeConfigWarnings, readNotices } from '../../src/host/config/notices.js';
 import { directoryFor } from '../directory-for.js';
 
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));

@@ -1,7 +1,7 @@
 /** Two members that do not reach each other are told of while a third still leads both. */
 
 import test from 'ava';
-import { PeerWatch } from '../../src/host/peer-watch.js';
+import { PeerWatch } from '../../src/host/monitors/peers.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 
 test('a firewall between two followers showed nowhere until the leader was lost, and with it the service', (t) => {

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { PracticeWatch } from '../../src/host/practice-watch.js';
+import { PracticeWatch } from '../../src/host/monitors/practice-statement.js';
 import { encodeVersion, nextVersion } from '../../src/practice/version.js';
 import { durNs } from '../../src/time/types.js';
 import { Cluster, genesisOf } from '../authority/cluster.js';

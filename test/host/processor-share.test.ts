@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import test from 'ava';
 
-const module = new URL('../../src/host/processor-share.js', import.meta.url).href;
+const module = new URL('../../src/host/process/cpu-priority.js', import.meta.url).href;
 const program = `import { readFileSync } from 'node:fs';
   const { preferThisSession } = await import(${JSON.stringify(module)});
   preferThisSession();

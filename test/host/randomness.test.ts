@@ -1,5 +1,5 @@
 import test from 'ava';
-import { randomness } from '../../src/host/randomness.js';
+import { randomness } from '../../src/host/process/randomness.js';
 
 test('no two have bytes in common, whatever their lengths', (t) => {
   const all = Array.from({ length: 2_000 }, (_, i) => randomness(16 + (i % 50 === 0 ? 5_000 : i % 7)));

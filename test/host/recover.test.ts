@@ -7,8 +7,8 @@ import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
 import { clusterFiles } from '../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../src/lab/laboratory.js';
-import { recoveryEntries } from '../../src/node/recovery-entries.js';
-import { recover, recoveryOutline, RecoveryError, type RecoveryErrorCode } from '../../src/host/recover.js';
+import { recoveryEntries } from '../../src/node/membership/recovery-entries.js';
+import { recover, recoveryOutline, RecoveryError, type RecoveryErrorCode } from '../../src/host/backup/recover.js';
 import {
   allowRecovery,
   orderRecovery,
@@ -28,7 +28,7 @@ import {
   encodeRecovery,
   encodeRecoveryOrder,
   recoveryToBeSigned,
-} from '../../src/verify/recovery.js';
+} from '../../src/verify/members/recovery.js';
 import { directoryOf } from '../authority/cluster.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 import { directoryFor } from '../directory-for.js';

@@ -1,7 +1,7 @@
 /** Reports are laid out in a thread of their own: what goes wrong there stays there. */
 
 import test from 'ava';
-import { ReportRenderer } from '../../src/host/report-renderer.js';
+import { ReportRenderer } from '../../src/host/reporting/report-renderer.js';
 import { exampleReport } from '../report/example.js';
 
 test('a report that cannot be laid out does not hold up the next, and closing ends what is under way', async (t) => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '../../src/files/package-root.js';
-import { readConfig, type NodeConfig } from '../../src/host/config.js';
+import { readConfig, type NodeConfig } from '../../src/host/config/index.js';
 
 const root = findPackageRoot();
 const sample = readFileSync(join(root, 'deploy/taad.yaml'), 'utf8');

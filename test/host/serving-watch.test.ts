@@ -1,7 +1,7 @@
 /** A node that hears its leader is not ready for that alone. */
 
 import test from 'ava';
-import { ServingWatch } from '../../src/host/serving-watch.js';
+import { ServingWatch } from '../../src/host/monitors/replication.js';
 import type { Raft, ReadResult } from '../../src/raft/driver-api.js';
 import { logIndex, nodeId } from '../../src/raft/types.js';
 import { S, SmallCluster, type SmallNode } from '../node/small-cluster.js';

@@ -33,7 +33,7 @@ const importViolations: readonly (readonly [file: string, code: string])[] = [
   ],
   ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
   ['src/clock/nts/link.ts', "import type { Raft } from '../../raft/driver-api.js'; export type R = Raft;"],
-  ['cmd/taactl/table.ts', "import type { Raft } from '../../src/raft/driver-api.js'; export type R = Raft;"],
+  ['cmd/taactl/cli/output/table.ts', "import type { Raft } from '../../src/raft/driver-api.js'; export type R = Raft;"],
   ['src/base/cbor.ts', "import forge from 'node-forge'; export const f = forge;"],
 ];
 
@@ -66,7 +66,7 @@ for (const [code, rule] of impurities) {
 }
 
 test('the rules are silent about a file as it stands', async (t) => {
-  for (const file of ['src/raft/types.ts', 'src/authority/model.ts', 'src/node/proposals.ts']) {
+  for (const file of ['src/raft/types.ts', 'src/authority/model.ts', 'src/node/proposing/proposals.ts']) {
     t.deepEqual(await rulesBroken(file, readFileSync(join(root, file), 'utf8')), []);
   }
 });

@@ -1,7 +1,7 @@
 /** Which people a node lets in: replicated state decides, at the moment of asking. */
 
 import test from 'ava';
-import { admission } from '../../src/node/admission.js';
+import { admission } from '../../src/node/sessions/admission.js';
 import { Cluster, clusterId, genesisOf, keyOf } from '../authority/cluster.js';
 import { appoint, personKey, raised } from '../authority/people-story.js';
 

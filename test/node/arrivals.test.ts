@@ -1,7 +1,7 @@
 /** Which clients are let in when all come at once, in virtual time. */
 
 import test from 'ava';
-import { Arrivals, type ArrivalLimits } from '../../src/node/arrivals.js';
+import { Arrivals, type ArrivalLimits } from '../../src/node/sessions/admission-queue.js';
 import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../src/time/types.js';
 import { Scheduler } from '../simulation/scheduler.js';
 

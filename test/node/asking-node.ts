@@ -3,14 +3,14 @@
 import { Ledger } from '../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../audit/memory-ledger-store.js';
 import type { LedgerImage, LedgerOrigin } from '../../src/audit/storage.js';
-import { CatchUp } from '../../src/node/catch-up.js';
-import type { LogRepairDeps } from '../../src/node/log-repair.js';
+import { CatchUp } from '../../src/node/catch-up/catch-up.js';
+import type { LogRepairDeps } from '../../src/node/catch-up/log-repair.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../src/node/snapshot-messages.js';
-import type { ProvenSnapshot } from '../../src/node/snapshot-pull.js';
+} from '../../src/node/catch-up/snapshot-messages.js';
+import type { ProvenSnapshot } from '../../src/node/catch-up/snapshot-pull.js';
 import { durNs, monoNs, NS_PER_MS } from '../../src/time/types.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { newLife, Scheduler } from '../simulation/scheduler.js';

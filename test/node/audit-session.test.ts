@@ -1,9 +1,9 @@
 /** The node's side of a session, alone: what it says when the world changes under a measurement, or under the client. */
 import test from 'ava';
 import type { Audit, Device } from '../../src/authority/model.js';
-import { AuditSession } from '../../src/node/audit-session.js';
-import type { SessionNode } from '../../src/node/audit-session.js';
-import { Outcomes } from '../../src/node/outcomes.js';
+import { AuditSession } from '../../src/node/sessions/audit-session.js';
+import type { SessionNode } from '../../src/node/sessions/audit-session.js';
+import { Outcomes } from '../../src/node/sessions/outcomes.js';
 import type { ClockReading, MonoNs } from '../../src/time/types.js';
 import { monoNs, taiNs } from '../../src/time/types.js';
 import { readingsStatement } from '../../src/sdk/core/statements.js';

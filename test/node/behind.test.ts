@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { fillStart } from '../../src/audit/fill.js';
-import type { LogRepairDeps } from '../../src/node/log-repair.js';
-import type { SnapshotMessage } from '../../src/node/snapshot-messages.js';
+import type { LogRepairDeps } from '../../src/node/catch-up/log-repair.js';
+import type { SnapshotMessage } from '../../src/node/catch-up/snapshot-messages.js';
 import { MemoryLogStore } from '../raft/memory-log-store.js';
 import { logIndex, term, type Entry } from '../../src/raft/types.js';
 import { encode } from '../../src/base/cbor.js';

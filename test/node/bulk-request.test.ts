@@ -1,7 +1,7 @@
 /** How fast a node pulls what it lacks: serving clients comes first. */
 
 import test from 'ava';
-import { BulkRequest } from '../../src/node/bulk-request.js';
+import { BulkRequest } from '../../src/node/catch-up/bulk-request.js';
 import { durNs, monoNs, NS_PER_MS } from '../../src/time/types.js';
 import { newLife, Scheduler } from '../simulation/scheduler.js';
 import { S } from '../simulation/units.js';

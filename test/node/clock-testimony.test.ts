@@ -1,11 +1,11 @@
 /** What a node may say of its clock depends on the version of the state machine that is in force. */
 
 import test from 'ava';
-import type { Testimony as Statement } from '../../src/authority/testimony.js';
-import { OwnMeasurements } from '../../src/node/own-measurements.js';
-import type { Proposals } from '../../src/node/proposals.js';
-import type { Spool } from '../../src/node/spool.js';
-import { Testimony } from '../../src/node/own-testimony.js';
+import type { Testimony as Statement } from '../../src/authority/commands/node-commands.js';
+import { OwnMeasurements } from '../../src/node/sessions/own-measurements.js';
+import type { Proposals } from '../../src/node/proposing/proposals.js';
+import type { Spool } from '../../src/node/proposing/spool.js';
+import { Testimony } from '../../src/node/proposing/node-commands.js';
 import { monoNs } from '../../src/time/types.js';
 
 test('anomalies that version 6 brought are on record from version 6 on; those before it always', (t) => {

@@ -5,16 +5,16 @@
 
 import test from 'ava';
 import { OLDEST_VERSION } from '../../src/authority/state.js';
-import type { Testimony as Statement } from '../../src/authority/testimony.js';
+import type { Testimony as Statement } from '../../src/authority/commands/node-commands.js';
 import type { ClockService } from '../../src/clock/index.js';
-import { ClockEventCounts } from '../../src/host/clock-counts.js';
-import { ClockWatch } from '../../src/node/clock-watch.js';
+import { ClockEventCounts } from '../../src/host/timekeeping/counts.js';
+import { ClockWatch } from '../../src/node/cluster-time/clock-watch.js';
 import type { Notifier } from '../../src/node/environment.js';
-import type { Proposals } from '../../src/node/proposals.js';
-import type { SealedProposals } from '../../src/node/sealed-proposals.js';
-import type { Spool } from '../../src/node/spool.js';
-import { OwnMeasurements } from '../../src/node/own-measurements.js';
-import { Testimony } from '../../src/node/own-testimony.js';
+import type { Proposals } from '../../src/node/proposing/proposals.js';
+import type { SealedProposals } from '../../src/node/proposing/sealed-proposals.js';
+import type { Spool } from '../../src/node/proposing/spool.js';
+import { OwnMeasurements } from '../../src/node/sessions/own-measurements.js';
+import { Testimony } from '../../src/node/proposing/node-commands.js';
 import { NS_PER_MS, NS_PER_S, monoNs } from '../../src/time/types.js';
 import type { ClockState } from '../../src/time/types.js';
 import { SimulatedWorld } from '../clock/simulated-world.js';

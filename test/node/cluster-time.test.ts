@@ -1,7 +1,7 @@
 /** What a leader may stamp entries with: deadlines are judged by it, so that one wrong clock must not bring them about. */
 
 import test from 'ava';
-import { ClusterTime } from '../../src/node/cluster-time.js';
+import { ClusterTime } from '../../src/node/cluster-time/cluster-time.js';
 import { monoNs, NS_PER_S, taiNs, type ClockReading, type ClockState } from '../../src/time/types.js';
 
 const NOON = 1_795_478_437n;

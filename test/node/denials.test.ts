@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Denials, type Denial } from '../../src/node/denials.js';
+import { Denials, type Denial } from '../../src/node/sessions/denials.js';
 import { monoNs } from '../../src/time/types.js';
 
 const S = 1_000_000_000n;

@@ -1,9 +1,9 @@
 /** How documents reach every node: three of them on virtual time, each with a store of its own. */
 
 import test from 'ava';
-import { RegisterState } from '../../src/authority/register-state.js';
-import { Documents, isSpread, type Spread } from '../../src/node/documents.js';
-import { decodeSnapshotMessage, isAboutDocuments } from '../../src/node/snapshot-messages.js';
+import { RegisterState } from '../../src/authority/entries/register-state.js';
+import { Documents, isSpread, type Spread } from '../../src/node/catch-up/documents.js';
+import { decodeSnapshotMessage, isAboutDocuments } from '../../src/node/catch-up/snapshot-messages.js';
 import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../src/time/types.js';
 import { hex } from '../verify/random.js';
 import { newLife, Scheduler } from '../simulation/scheduler.js';

@@ -1,13 +1,13 @@
 /** A snapshot takes the place of what a node had applied, whatever the node applies while it comes in. */
 
 import test from 'ava';
-import { policyAfter } from '../../src/node/member-history.js';
+import { policyAfter } from '../../src/node/membership/member-history.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../src/node/snapshot-messages.js';
-import { SnapshotPull } from '../../src/node/snapshot-pull.js';
+} from '../../src/node/catch-up/snapshot-messages.js';
+import { SnapshotPull } from '../../src/node/catch-up/snapshot-pull.js';
 import { monoNs } from '../../src/time/types.js';
 import { newLife } from '../simulation/scheduler.js';
 import { simulatedVerifier } from '../simulation/signatures.js';

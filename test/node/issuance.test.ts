@@ -1,8 +1,8 @@
 /** What the measuring node does while an audit waits for its signature. */
 
 import test from 'ava';
-import { Issuance } from '../../src/node/audit-steps.js';
-import type { Testimony } from '../../src/node/own-testimony.js';
+import { Issuance } from '../../src/node/sessions/issuance.js';
+import type { Testimony } from '../../src/node/proposing/node-commands.js';
 import type { Environment } from '../../src/node/environment.js';
 import { equalBytes } from '../../src/base/bytes.js';
 import { Cluster, MS, deps, factsOf, genesisOf, keyOf, runOf, sign } from '../authority/cluster.js';

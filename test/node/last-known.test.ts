@@ -1,7 +1,7 @@
 /** When something happened is told by what the clock knew before it lost its ground. */
 
 import test from 'ava';
-import { LastKnown } from '../../src/node/last-known.js';
+import { LastKnown } from '../../src/node/cluster-time/last-known.js';
 import { NS_PER_S, monoNs, taiNs } from '../../src/time/types.js';
 import type { ClockReading } from '../../src/time/types.js';
 

@@ -1,14 +1,14 @@
 /** The keeper of the members: what it makes of what is ordered, and when a node believes that it is none any more. */
 
 import test from 'ava';
-import { MembersKeeper, type Participants } from '../../src/node/ordered-members.js';
+import { MembersKeeper, type Participants } from '../../src/node/membership/reconciler.js';
 import type { PeerDirectory } from '../../src/node/peer-network.js';
 import { decodeMembership, type MembershipTarget } from '../../src/raft/membership.js';
 import type { ChangeResult } from '../../src/raft/driver-api.js';
 import { logIndex, nodeId } from '../../src/raft/types.js';
 import { monoNs } from '../../src/time/types.js';
-import { historyOf } from '../../src/node/member-history.js';
-import type { MembershipStep } from '../../src/verify/membership-chain.js';
+import { historyOf } from '../../src/node/membership/member-history.js';
+import type { MembershipStep } from '../../src/verify/members/membership-chain.js';
 import { Cluster, directoryOf, memberOf } from '../authority/cluster.js';
 import { raised, recoveryFile } from '../authority/people-story.js';
 

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { Audit } from '../../src/authority/model.js';
-import { Outcomes } from '../../src/node/outcomes.js';
+import { Outcomes } from '../../src/node/sessions/outcomes.js';
 import type { OutcomeMessage } from '../../src/wire/messages.js';
 
 const certified = {

@@ -1,9 +1,9 @@
 import test from 'ava';
-import { OwnMeasurements } from '../../src/node/own-measurements.js';
-import type { CommandResult, Proposals } from '../../src/node/proposals.js';
-import type { SealedProposals } from '../../src/node/sealed-proposals.js';
-import type { Spool } from '../../src/node/spool.js';
-import { Testimony } from '../../src/node/own-testimony.js';
+import { OwnMeasurements } from '../../src/node/sessions/own-measurements.js';
+import type { CommandResult, Proposals } from '../../src/node/proposing/proposals.js';
+import type { SealedProposals } from '../../src/node/proposing/sealed-proposals.js';
+import type { Spool } from '../../src/node/proposing/spool.js';
+import { Testimony } from '../../src/node/proposing/node-commands.js';
 import { durNs, monoNs } from '../../src/time/types.js';
 import { factsOf } from '../authority/cluster.js';
 

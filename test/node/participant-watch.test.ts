@@ -1,9 +1,9 @@
 /** What only a leader sees of the other participants reaches the operator: in the journal once, in the status while it lasts. */
 
 import test from 'ava';
-import { ParticipantWatch } from '../../src/node/participant-watch.js';
+import { ParticipantWatch } from '../../src/node/membership/participant-watch.js';
 import { logIndex, nodeId } from '../../src/raft/types.js';
-import type { AdminDoor } from '../../src/rpc/doors.js';
+import type { AdminDoor } from '../../src/rpc/backend.js';
 import { durNs } from '../../src/time/types.js';
 import { doorsOf } from './served.js';
 import { S, SmallCluster, type SmallNode } from './small-cluster.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { sealed } from '../../src/authority/seal.js';
-import { MAX_WAITING_BYTES, Proposals, type CommandResult } from '../../src/node/proposals.js';
+import { sealed } from '../../src/authority/commands/seal.js';
+import { MAX_WAITING_BYTES, Proposals, type CommandResult } from '../../src/node/proposing/proposals.js';
 import type { ProposeResult, ReadResult } from '../../src/raft/driver-api.js';
 import { logIndex, type LogIndex } from '../../src/raft/types.js';
 import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../src/time/types.js';

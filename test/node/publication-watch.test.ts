@@ -6,7 +6,7 @@ import {
   PublicationWatch,
   whyUnpublished,
   type Cosigner,
-} from '../../src/node/publication-watch.js';
+} from '../../src/node/health/publication-watch.js';
 import { monoNs, NS_PER_S } from '../../src/time/types.js';
 import { S, SmallCluster, type SmallNode } from './small-cluster.js';
 

@@ -3,8 +3,8 @@
 import test from 'ava';
 import { fillStart } from '../../src/audit/fill.js';
 import type { DetachedBody } from '../../src/audit/types.js';
-import type { SnapshotMessage } from '../../src/node/snapshot-messages.js';
-import type { ProvenSnapshot } from '../../src/node/snapshot-pull.js';
+import type { SnapshotMessage } from '../../src/node/catch-up/snapshot-messages.js';
+import type { ProvenSnapshot } from '../../src/node/catch-up/snapshot-pull.js';
 import { concat, equalBytes } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { Random, text } from '../verify/random.js';

@@ -1,5 +1,5 @@
 /** From ordered members to the next step of consensus: each state that a leader may find has one answer. */
-import type { MembershipOrder } from '../../src/verify/membership-orders.js';
+import type { MembershipOrder } from '../../src/verify/members/membership-orders.js';
 import test from 'ava';
 import {
   MAX_VOTERS as MOST_IN_CONSENSUS,
@@ -8,15 +8,15 @@ import {
   type Membership,
   type Voter,
 } from '../../src/raft/membership.js';
-import { problemOfChange } from '../../src/raft/core/membership-rules.js';
+import { problemOfChange } from '../../src/raft/core/membership/membership-rules.js';
 import { nodeId } from '../../src/raft/types.js';
-import { nextRaftStep, type RaftStep } from '../../src/node/raft-target.js';
+import { nextRaftStep, type RaftStep } from '../../src/node/membership/raft-target.js';
 import {
   MAX_VOTERS,
   changeMembership,
   membershipOfGenesis,
   type Membership as Members,
-} from '../../src/verify/membership.js';
+} from '../../src/verify/members/membership.js';
 import { makeGenesis, memberNamed } from '../simulation/genesis.js';
 
 const directory = (id: string, life = 0): Uint8Array =>

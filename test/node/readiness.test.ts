@@ -1,7 +1,7 @@
 /** What a learner must be before it votes, and a voter before leadership is handed to it. */
 
 import test from 'ava';
-import { isReady, type Condition } from '../../src/node/readiness.js';
+import { isReady, type Condition } from '../../src/node/health/readiness.js';
 
 const MEMBER: Condition = {
   kind: 'full',

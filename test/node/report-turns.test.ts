@@ -1,9 +1,9 @@
 /** Reports are made without anybody asking: by one node, also if some are down, and never twice. */
 
 import test from 'ava';
-import { isTurnOf, reportTasks, type ReportTask } from '../../src/node/report-turns.js';
-import { hashFound, isToBeMade } from '../../src/host/monthly-reports.js';
-import { reportKey } from '../../src/authority/reports.js';
+import { isTurnOf, reportTasks, type ReportTask } from '../../src/node/report-schedule.js';
+import { hashFound, isToBeMade } from '../../src/host/reporting/monthly-reports.js';
+import { reportKey } from '../../src/authority/subscribers/reports.js';
 import { parseMonth } from '../../src/time/month.js';
 import { taiNs } from '../../src/time/types.js';
 import { concat } from '../../src/base/bytes.js';
@@ -14,7 +14,7 @@ import { text } from '../verify/random.js';
 
 const MINUTE = 60n * S;
 
-/** What each node does, as src/host/monthly-reports.ts does it. */
+/** What each node does, as src/host/reporting/monthly-reports.ts does it. */
 class Nodes {
   readonly log = new MonthLog('2026-11-01');
   down: readonly string[] = [];

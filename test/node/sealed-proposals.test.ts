@@ -1,9 +1,9 @@
 /** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
 
 import test from 'ava';
-import { openSeal, openTogether } from '../../src/authority/seal.js';
-import { Proposals, type CommandResult } from '../../src/node/proposals.js';
-import { SealedProposals, type Said } from '../../src/node/sealed-proposals.js';
+import { openSeal, openTogether } from '../../src/authority/commands/seal.js';
+import { Proposals, type CommandResult } from '../../src/node/proposing/proposals.js';
+import { SealedProposals, type Said } from '../../src/node/proposing/sealed-proposals.js';
 import { logIndex } from '../../src/raft/types.js';
 import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../src/time/types.js';
 import { newLife, Scheduler } from '../simulation/scheduler.js';

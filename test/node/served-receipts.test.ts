@@ -4,17 +4,17 @@ import test from 'ava';
 import type { Ledger } from '../../src/audit/ledger.js';
 import type { Authority } from '../../src/authority/api.js';
 import type { Audit, AuditOutcome } from '../../src/authority/model.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import type { ClockService } from '../../src/clock/index.js';
 import type { NodeCore } from '../../src/node/node.js';
-import { Receipts } from '../../src/node/served-receipts.js';
-import { ServedNode } from '../../src/host/served-node.js';
-import type { ServedNodeOptions } from '../../src/host/served-node.js';
-import type { LogDoor } from '../../src/rpc/doors.js';
+import { Receipts } from '../../src/node/sessions/receipts.js';
+import { ServedNode } from '../../src/host/backends/node.js';
+import type { ServedNodeOptions } from '../../src/host/backends/node.js';
+import type { LogDoor } from '../../src/rpc/backend.js';
 import { taaOids } from '../../src/base/oids.js';
 import { parseCertificate } from '../../src/base/x509.js';
-import { assembleSignedData, signedAttributes } from '../../src/verify/cms.js';
-import { decodeReceipt } from '../../src/verify/receipt.js';
+import { assembleSignedData, signedAttributes } from '../../src/verify/certificate/cms.js';
+import { decodeReceipt } from '../../src/verify/log/receipt.js';
 import { genesisFixture } from '../verify/genesis-fixture.js';
 
 /** @param outcome of the audit that is asked for */

@@ -2,9 +2,9 @@
 
 import type { ClockService } from '../../src/clock/index.js';
 import type { NodeCore } from '../../src/node/node.js';
-import { DiskWatch } from '../../src/host/disk-space.js';
-import { ServedNode } from '../../src/host/served-node.js';
-import type { NodeDoors } from '../../src/rpc/doors.js';
+import { DiskWatch } from '../../src/host/monitors/disk-space.js';
+import { ServedNode } from '../../src/host/backends/node.js';
+import type { NodeDoors } from '../../src/rpc/backend.js';
 import { fakeHistory } from '../history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
 

@@ -1,8 +1,8 @@
 /** Notices that go with the session of a client. */
 
 import test from 'ava';
-import { SessionNotices } from '../../src/node/session-notices.js';
-import type { NoticesNode } from '../../src/node/session-notices.js';
+import { SessionNotices } from '../../src/node/sessions/session-notices.js';
+import type { NoticesNode } from '../../src/node/sessions/session-notices.js';
 import { taiNs } from '../../src/time/types.js';
 import type { SignedNotice } from '../../src/verify/device-statements.js';
 import { encode } from '../../src/base/cbor.js';

@@ -1,7 +1,7 @@
 /** Whoever comes with a stolen TLS key is no peer, and the node is one again once it has another key. */
 
 import test from 'ava';
-import { PeerAdmission } from '../../src/rpc/peer-admission.js';
+import { PeerAdmission } from '../../src/rpc/peers/admission.js';
 
 test('a thief who had the TLS key of a member of the genesis could connect in its name for as long as its certificate lasted', (t) => {
   const admission = new PeerAdmission(['n2']);

@@ -9,7 +9,7 @@ import type { FormerLedger } from '../../src/audit/storage.js';
 import type { TreeHead } from '../../src/audit/types.js';
 import { durNs } from '../../src/time/types.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
-import { checkpointPolicy, logOrigin } from '../../src/verify/checkpoint-policy.js';
+import { checkpointPolicy, logOrigin } from '../../src/verify/log/checkpoint-policy.js';
 import type { Genesis } from '../../src/verify/genesis.js';
 import { Host, Reference, SimulatedClock } from '../simulation/clock.js';
 import { SimulatedDisk } from '../simulation/disk.js';

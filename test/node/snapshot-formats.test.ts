@@ -8,13 +8,13 @@ import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
   type SnapshotMessage,
-} from '../../src/node/snapshot-messages.js';
+} from '../../src/node/catch-up/snapshot-messages.js';
 import { decodeSnapshot, encodeSnapshot, type SnapshotBody } from '../../src/audit/snapshot.js';
-import { verifySnapshot } from '../../src/node/small-snapshot.js';
+import { verifySnapshot } from '../../src/node/catch-up/small-snapshot.js';
 import { asBytes, decodeMap } from '../../src/base/cbor-reader.js';
 import { encode } from '../../src/base/cbor.js';
 import { nodeVerifier, sha256 } from '../../src/base/crypto.js';
-import { leafHash } from '../../src/verify/merkle.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
 
 const hash = (n: number): Uint8Array => sha256(Uint8Array.of(n));
 const tail = [1, 2, 3].map((n) => Uint8Array.of(n, n));

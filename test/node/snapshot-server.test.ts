@@ -5,11 +5,11 @@ import { Ledger } from '../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../audit/memory-ledger-store.js';
 import type { RecordedState } from '../../src/audit/kept-snapshot.js';
 import { encodeSnapshot } from '../../src/audit/snapshot.js';
-import { decodeSnapshotMessage, type SnapshotMessage } from '../../src/node/snapshot-messages.js';
-import { SnapshotServer } from '../../src/node/snapshot-server.js';
+import { decodeSnapshotMessage, type SnapshotMessage } from '../../src/node/catch-up/snapshot-messages.js';
+import { SnapshotServer } from '../../src/node/catch-up/snapshot-server.js';
 import { MemoryLogStore } from '../raft/memory-log-store.js';
 import { logIndex, term, type Entry } from '../../src/raft/types.js';
-import { tileKey } from '../../src/store/ledger-values.js';
+import { tileKey } from '../../src/store/ledger/values.js';
 import { monoNs, NS_PER_S } from '../../src/time/types.js';
 import { sha256 } from '../../src/base/crypto.js';
 

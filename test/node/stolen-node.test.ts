@@ -1,8 +1,8 @@
 /** What whoever has a node's keys can do to a device that is connected to another one. */
 
 import test from 'ava';
-import { encodeCommand } from '../../src/authority/commands.js';
-import type { CommandResult } from '../../src/node/proposals.js';
+import { encodeCommand } from '../../src/authority/commands/commands.js';
+import type { CommandResult } from '../../src/node/proposing/proposals.js';
 import { durNs } from '../../src/time/types.js';
 import { S, SmallCluster } from './small-cluster.js';
 import { device, tsaOf } from './small-tsa.js';

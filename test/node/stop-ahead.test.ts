@@ -5,8 +5,8 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import test from 'ava';
-import type { CommandResult } from '../../src/node/proposals.js';
-import { SPOOL_RECORDS } from '../../src/node/spool.js';
+import type { CommandResult } from '../../src/node/proposing/proposals.js';
+import { SPOOL_RECORDS } from '../../src/node/proposing/spool.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
 import type { SessionResponse } from '../../src/wire/messages.js';
 import { CLUSTER, clientKey, registrationOf, orderCommand } from '../simulation/genesis.js';

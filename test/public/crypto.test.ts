@@ -13,9 +13,9 @@ import { bitString, derNull, integer, octetString, oid, sequence } from '../../s
 import { oids } from '../../src/base/oids.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import * as ofBrowser from '../../src/public/crypto.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
-import { judgeMoment } from '../../src/verify/moment.js';
+import { judgeMoment } from '../../src/verify/moment/index.js';
 import { fixture } from '../verify/fixtures.js';
 
 type Case = readonly [spki: Uint8Array, message: Uint8Array, signature: Uint8Array];

@@ -3,7 +3,7 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { readDocument } from '../../cmd/taactl/entry-options.js';
+import { readDocument } from '../../cmd/taactl/commands/register/entry-options.js';
 import { documentOf } from '../../src/operator/documents.js';
 import { MAX_DOCUMENT } from '../../src/store/documents.js';
 import { directoryFor } from '../directory-for.js';

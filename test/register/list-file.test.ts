@@ -1,9 +1,9 @@
 /** Lists of entries as people write them: what cannot be read in one way only is refused with its line. */
 
 import test from 'ava';
-import { responsibleAs, sitesAs, subscribersAs } from '../../cmd/taactl/entry-names.js';
-import { parseDay, plainFields, textsDocument } from '../../cmd/taactl/entry-options.js';
-import { rowsIn } from '../../cmd/taactl/register-list-file.js';
+import { responsibleAs, sitesAs, subscribersAs } from '../../cmd/taactl/commands/register/entry-names.js';
+import { parseDay, plainFields, textsDocument } from '../../cmd/taactl/commands/register/entry-options.js';
+import { rowsIn } from '../../cmd/taactl/commands/register/list-file.js';
 import { documentOf } from '../../src/operator/documents.js';
 import { entryOf } from '../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../src/register/texts.js';

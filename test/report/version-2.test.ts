@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { hexOf } from '../../src/base/bytes.js';
-import { reportTasks } from '../../src/node/report-turns.js';
+import { reportTasks } from '../../src/node/report-schedule.js';
 import { decodeReport, encodeReport } from '../../src/report/core/format.js';
 import { csvOf } from '../../src/report/rendering/csv.js';
 import { htmlOf } from '../../src/report/rendering/html.js';
@@ -10,7 +10,7 @@ import { withoutNames } from '../../src/report/rendering/names.js';
 import { reportPage } from '../../src/report/rendering/report-page.js';
 import { formatMonth } from '../../src/time/month.js';
 import { taiNs } from '../../src/time/types.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { DoubtsInLog } from '../../src/verify/doubts/doubts-in-log.js';
 import { keyOf, S } from '../authority/cluster.js';
 import { closing, incident, putOnRecord, recover, releasing, unitStolen } from './concern-stories.js';

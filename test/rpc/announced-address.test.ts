@@ -1,5 +1,5 @@
 import test from 'ava';
-import { reachedAt } from '../../src/rpc/announced-address.js';
+import { reachedAt } from '../../src/rpc/peers/announced-address.js';
 
 test('an announced listener is passed on as people elsewhere can reach it', (t) => {
   const cases = [

@@ -2,7 +2,7 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { ServedDoubts } from '../../src/host/served-doubts.js';
+import { ServedDoubts } from '../../src/host/backends/doubts.js';
 import { fetchDoubtsFile, listDoubts } from '../../src/operator/doubts.js';
 import { verifyDoubts } from '../../src/verify/doubts/file.js';
 import { RpcError } from '../../src/wire/rpc-error.js';

@@ -3,11 +3,11 @@
 import type { ExecutionContext } from 'ava';
 import type { requestCallback } from '@grpc/grpc-js';
 import type { AcceptErrorListener } from '../../src/rpc/connections.js';
-import { createPeerNetwork } from '../../src/rpc/peers.js';
-import { Metrics } from '../../src/host/metrics.js';
+import { createPeerNetwork } from '../../src/rpc/peers/peers.js';
+import { Metrics } from '../../src/host/metrics/index.js';
 import { startServers } from '../../src/rpc/server.js';
 import type { RunningServers } from '../../src/rpc/server.js';
-import type { Caller, LabDoor, NodeDoors } from '../../src/rpc/doors.js';
+import type { Caller, LabDoor, NodeDoors } from '../../src/rpc/backend.js';
 import type { SessionPeer } from '../../src/node/node-api.js';
 import type { RpcLimits } from '../../src/rpc/limits.js';
 import type { ListenerName } from '../../src/rpc/access.js';

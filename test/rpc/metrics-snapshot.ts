@@ -1,7 +1,7 @@
 /** What a scrape finds in a node that has something to tell of everything. */
 
 import type { SourceStatus } from '../../src/clock/index.js';
-import type { MetricsSnapshot } from '../../src/host/metrics.js';
+import type { MetricsSnapshot } from '../../src/host/metrics/index.js';
 import { logIndex, nodeId, term } from '../../src/raft/types.js';
 import { monoNs, NS_PER_S, taiNs } from '../../src/time/types.js';
 

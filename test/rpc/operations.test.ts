@@ -1,6 +1,6 @@
 import test from 'ava';
 import { startOperationsListener } from '../../src/rpc/http.js';
-import { Metrics } from '../../src/host/metrics.js';
+import { Metrics } from '../../src/host/metrics/index.js';
 import { durNs } from '../../src/time/types.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { answerOf, startFake, unobserved } from './fake-node.js';

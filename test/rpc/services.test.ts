@@ -8,7 +8,7 @@ import type { GetStatusResponse__Output } from '../../src/wire/gen/taa/v1/GetSta
 import type { ListClientsResponse__Output } from '../../src/wire/gen/taa/v1/ListClientsResponse.js';
 import type { SubmitCommandResponse__Output } from '../../src/wire/gen/taa/v1/SubmitCommandResponse.js';
 import type { TailResponse__Output } from '../../src/wire/gen/taa/v1/TailResponse.js';
-import type { LabDoor } from '../../src/rpc/doors.js';
+import type { LabDoor } from '../../src/rpc/backend.js';
 import type { SignedCommandSubmission } from '../../src/node/node-api.js';
 import type { LabAcknowledgement } from '../../src/wire/lab-messages.js';
 import { RpcError } from '../../src/wire/rpc-error.js';

@@ -2,15 +2,15 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
-import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
-import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
+import { bracketFromLog } from '../../src/auditor/evidence/bracket.js';
+import { receiptFromLog } from '../../src/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { OwnLog } from '../../src/operator/own-log.js';
 import type { TlsMaterial } from '../../src/pki/tls.js';
 import { listenerNames, type ListenerName } from '../../src/rpc/access.js';
-import { SEARCHED } from '../../src/rpc/own-evidence.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { SEARCHED } from '../../src/rpc/services/own-evidence.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { packageDefinition } from '../../src/wire/descriptor.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { MS, S, START } from '../authority/cluster.js';

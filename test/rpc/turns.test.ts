@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Turns } from '../../src/rpc/turns.js';
+import { Turns } from '../../src/rpc/fair-queue.js';
 
 const { signal } = new AbortController();
 

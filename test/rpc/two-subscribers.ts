@@ -4,16 +4,16 @@
  */
 
 import type { ExecutionContext } from 'ava';
-import { subscriberStateOf } from '../../src/authority/subscribers.js';
+import { subscriberStateOf } from '../../src/authority/subscribers/subscribers.js';
 import { bytesOf, concat, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { Holdings } from '../../src/host/holdings.js';
-import { admission } from '../../src/node/admission.js';
+import { Holdings } from '../../src/host/backends/subscriber-index.js';
+import { admission } from '../../src/node/sessions/admission.js';
 import { Connection } from '../../src/operator/connection.js';
 import { parseCertificate } from '../../src/base/x509.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import type { TlsMaterial } from '../../src/pki/tls.js';
-import type { LogDoor, RegisterDoor } from '../../src/rpc/doors.js';
+import type { LogDoor, RegisterDoor } from '../../src/rpc/backend.js';
 import { parseMonth } from '../../src/time/month.js';
 import { serviceDefinition } from '../../src/wire/descriptor.js';
 import { fakeHistory } from '../history/fake-history.js';

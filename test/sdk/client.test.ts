@@ -24,7 +24,7 @@ import {
 import type { ConnectOptions, TaiNs, TsaClient, VerifiedCertificate } from '../../src/sdk/index.js';
 import { readReceipt, verifyClaim } from '../../src/sdk/core/receipts.js';
 import { NS_PER_MS } from '../../src/time/types.js';
-import { trustOfGenesis } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis } from '../../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { serviceDefinition } from '../../src/wire/descriptor.js';
 import type { SessionResponse } from '../../src/wire/gen/taa/v1/SessionResponse.js';

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findPackageRoot } from '../../src/files/package-root.js';
-import { recordOf } from '../../src/verify/audit-records.js';
+import { recordOf } from '../../src/verify/log/audit-records.js';
 import { encodeReportReceipt } from '../../src/verify/report-receipt.js';
 import { exampleReport } from '../report/example.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';

@@ -8,16 +8,16 @@ import type { IssueRequest } from '../../src/pki/ca.js';
 import { encodePem } from '../../src/pki/pem.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import type { TlsMaterial } from '../../src/pki/tls.js';
-import type { Caller, SessionHost } from '../../src/rpc/doors.js';
+import type { Caller, SessionHost } from '../../src/rpc/backend.js';
 import type { SessionPeer } from '../../src/node/node-api.js';
-import { createPeerNetwork } from '../../src/rpc/peers.js';
+import { createPeerNetwork } from '../../src/rpc/peers/peers.js';
 import { startServers } from '../../src/rpc/server.js';
 import type { RunningServers } from '../../src/rpc/server.js';
 import type { ConnectOptions } from '../../src/sdk/index.js';
 import { builtinLeapTable, formatUtc, taiFromPosixNs, taiMinusUtcAt } from '../../src/time/index.js';
 import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../src/time/types.js';
 import type { ClockReading, TaiNs } from '../../src/time/types.js';
-import { trustOfGenesis } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis } from '../../src/verify/certificate/bundle.js';
 import { decode, encode } from '../../src/base/cbor.js';
 import { isMap } from '../../src/base/cbor-reader.js';
 import {
@@ -26,13 +26,13 @@ import {
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../src/verify/checkpoint.js';
+} from '../../src/verify/log/checkpoint.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { leafHash } from '../../src/verify/merkle.js';
-import { formatNote } from '../../src/verify/note.js';
-import { encodeReceipt } from '../../src/verify/receipt.js';
-import { assembleStatement, statementToBeSigned } from '../../src/verify/signed-statement.js';
-import { differenceOf, encodeStatement } from '../../src/verify/statement.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
+import { formatNote } from '../../src/verify/log/note.js';
+import { encodeReceipt } from '../../src/verify/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '../../src/verify/certificate/signed-statement.js';
+import { differenceOf, encodeStatement } from '../../src/verify/certificate/statement.js';
 import { keyAlgorithm } from '../../src/base/x509.js';
 import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../src/wire/messages.js';
 import { RpcError } from '../../src/wire/rpc-error.js';

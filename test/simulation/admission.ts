@@ -1,10 +1,10 @@
 /**
- * Who may talk to whom: the rule of the peers listener itself (src/rpc/peer-admission.ts), applied to
+ * Who may talk to whom: the rule of the peers listener itself (src/rpc/peers/admission.ts), applied to
  * the directories that the nodes have given to the network. A node that wants to hear a peer dials it
  * again and again and shows it how the members changed; that is how it learns that it is refused.
  */
 import type { PeerNetwork } from '../../src/node/peer-network.js';
-import { PeerAdmission } from '../../src/rpc/peer-admission.js';
+import { PeerAdmission } from '../../src/rpc/peers/admission.js';
 import { memberNamed } from './genesis.js';
 import type { Life, Scheduler } from './scheduler.js';
 import { MS } from './units.js';

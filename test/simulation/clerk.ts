@@ -4,7 +4,7 @@
  */
 import type { Authority } from '../../src/authority/api.js';
 import type { Order } from '../../src/authority/orders/index.js';
-import { encodeDetails } from '../../src/authority/subscriber-details.js';
+import { encodeDetails } from '../../src/authority/subscribers/details.js';
 import { concat, hexOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { NS_PER_MS, taiNs } from '../../src/time/types.js';

@@ -12,7 +12,7 @@ import type { TransitionEvent } from '../../src/clock/core/events.js';
 import type { ClockEffect, ClockInput, Moment } from '../../src/clock/core/inputs.js';
 import type { ClockMemory } from '../../src/clock/core/memory.js';
 import { freshMemory } from '../../src/clock/core/memory.js';
-import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/ntp-packet.js';
+import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../src/clock/core/packets/ntp-packet.js';
 import type { PeerExchange } from '../../src/clock/core/peer-relation.js';
 import type { PeersConfig } from '../../src/clock/core/peers.js';
 import { profiles } from '../../src/clock/core/profile.js';

@@ -4,7 +4,7 @@
  */
 import type { ConfirmBy } from '../../src/authority/model.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../src/authority/state.js';
-import type { MemberRole } from '../../src/verify/membership.js';
+import type { MemberRole } from '../../src/verify/members/membership.js';
 import type { DiskFile } from './disk.js';
 import { diskFiles } from './disk.js';
 import { Prng } from './prng.js';

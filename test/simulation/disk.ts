@@ -100,7 +100,7 @@ export class SimulatedDisk {
   ledgerReached = 0;
   /** The life in which the process heard of a failed write. */
   #failedIn = -1;
-  /** The life in which a write of the ledger failed: as in src/store/kv.ts, nothing after it is acknowledged. */
+  /** The life in which a write of the ledger failed: as in src/store/engines/kv.ts, nothing after it is acknowledged. */
   #ledgerFailedIn = -1;
   /** What reads see of the ledger: the durable part and everything written since. */
   #ledger: LedgerContents = emptyLedger();
@@ -502,7 +502,7 @@ export class SimulatedDisk {
   }
 }
 
-/** What a start makes of it: as `usableImage` of src/store/ledger-check.ts. */
+/** What a start makes of it: as `usableImage` of src/store/ledger/check.ts. */
 function usableImage(ledger: LedgerContents, synced: LedgerImage | null): LedgerImage | null {
   const { image, origin } = ledger;
   if (image === null) return null;

@@ -8,7 +8,7 @@ import { NS_PER_S, taiNs } from '../../src/time/types.js';
 import { bytesOf } from '../../src/base/bytes.js';
 import { sha256 } from '../../src/base/crypto.js';
 import type { CborValue } from '../../src/base/cbor.js';
-import type { Member, MemberRole } from '../../src/verify/membership.js';
+import type { Member, MemberRole } from '../../src/verify/members/membership.js';
 import type { Genesis } from '../../src/verify/genesis.js';
 import { simulatedSign } from './signatures.js';
 import { WORLD_START_TAI } from './units.js';

@@ -234,20 +234,20 @@ export const mutants: readonly Mutant[] = [
     replace: 'Math.min(applied,',
   }),
   nodes('L11', 'a log that lost its end counts as whole before it is', {
-    file: 'src/node/log-repair.js',
+    file: 'src/node/catch-up/log-repair.js',
     find: 'this.#last >= this.#deps.until',
     replace: 'true',
   }),
   consensus(
     'M1',
     'the membership is changed before an entry of the own term is committed',
-    core('reconfigure', 'if (commit < leading.termStart)', 'if (false)'),
+    core('membership/reconfigure', 'if (commit < leading.termStart)', 'if (false)'),
   ),
   consensus(
     'M1b',
     'a change of membership begins while another is under way',
     core(
-      'reconfigure',
+      'membership/reconfigure',
       'memberships.index > commit || memberships.members.joint || state.change !== null',
       'false',
     ),
@@ -255,22 +255,22 @@ export const mutants: readonly Mutant[] = [
   consensus(
     'M6',
     'a membership whose entry was cut stays in effect',
-    core('membership-log', 'if (this.index < index)', 'if (true)'),
+    core('membership/membership-log', 'if (this.index < index)', 'if (true)'),
   ),
   consensus(
     'M7',
     'a joint membership is never left',
-    core('reconfigure', '    if (joint) {\n', '    if (false) {\n'),
+    core('membership/reconfigure', '    if (joint) {\n', '    if (false) {\n'),
   ),
   consensus(
     'M11',
     'a joint membership asks only the new majority',
-    core('members', 'outgoing === null ? [idsOf(voters)]', 'true ? [idsOf(voters)]'),
+    core('membership/members', 'outgoing === null ? [idsOf(voters)]', 'true ? [idsOf(voters)]'),
   ),
   consensus(
     'R1',
     'a new leader answers reads before it has committed in its term',
-    core('rounds', 'state.commit >= leading.termStart', 'true'),
+    core('reads/rounds', 'state.commit >= leading.termStart', 'true'),
   ),
   consensus(
     'R2',
@@ -284,7 +284,7 @@ export const mutants: readonly Mutant[] = [
   consensus(
     'R3',
     'a leader answers reads before a quorum has confirmed it',
-    core('rounds', 'peer === undefined || peer.regressed ? 0 : peer.round', 'leading.round'),
+    core('reads/rounds', 'peer === undefined || peer.regressed ? 0 : peer.round', 'leading.round'),
   ),
   consensus(
     'R6',
@@ -331,7 +331,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'const given = applicable({ ...entry, time: entry.time + (this.#mono() % 7n) });',
   }),
   nodes('O3', 'a sample that contradicts what a clock knows has no consequence', {
-    file: 'src/clock/core/answers.js',
+    file: 'src/clock/core/sources/answers.js',
     find: "this.#time.disrupt('emptyIntersection', `${name} (${address}) ${verdict.detail}`);",
     replace: '',
   }),

@@ -5,7 +5,7 @@
 import type { TransitionEvent } from '../../src/clock/core/events.js';
 import { NodeCore } from '../../src/node/node.js';
 import type { NodeCoreHooks } from '../../src/node/node.js';
-import { MemberEmptiedError } from '../../src/node/ordered-members.js';
+import { MemberEmptiedError } from '../../src/node/membership/reconciler.js';
 import type { Environment, SuspectLog } from '../../src/node/environment.js';
 import { StorageFailure } from '../../src/raft/errors.js';
 import type { Raft, RaftLimits, TimingProfile } from '../../src/raft/driver-api.js';

@@ -6,14 +6,14 @@ import test from 'ava';
 import { MemoryLogStore } from '../raft/memory-log-store.js';
 import type { LogBase, RaftLogStore } from '../../src/raft/storage.js';
 import { logIndex, term, type Entry } from '../../src/raft/types.js';
-import { engineAt } from '../../src/store/engine.js';
-import { createGuard, openGuard } from '../../src/store/guard.js';
+import { engineAt } from '../../src/store/engines/engine.js';
+import { createGuard, openGuard } from '../../src/store/raft-log/guard.js';
 import { FILE_BYTES, journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore, type Engine, type Operation } from '../../src/store/kv.js';
-import { blockKey } from '../../src/store/log-outline.js';
-import { MARKER_KEY } from '../../src/store/log-trim.js';
-import { memoryDisk, memoryEngine, type MemoryDisk } from '../../src/store/memory.js';
-import { initialLogContent, openRaftLog, type OpenRaftLog } from '../../src/store/raft-log.js';
+import { openKeyValueStore, type Engine, type Operation } from '../../src/store/engines/kv.js';
+import { blockKey } from '../../src/store/raft-log/outline.js';
+import { MARKER_KEY } from '../../src/store/raft-log/trim.js';
+import { memoryDisk, memoryEngine, type MemoryDisk } from '../../src/store/engines/memory.js';
+import { initialLogContent, openRaftLog, type OpenRaftLog } from '../../src/store/raft-log/raft-log.js';
 import {
   asked,
   diskEngines,

@@ -21,8 +21,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { LedgerWrites } from '../../src/audit/storage.js';
 import { openDataDirectory, openForInspection, recordedEngine } from '../../src/store/data-directory.js';
-import { chooseEngine, engineLoads } from '../../src/store/engine.js';
-import { openGuard } from '../../src/store/guard.js';
+import { chooseEngine, engineLoads } from '../../src/store/engines/engine.js';
+import { openGuard } from '../../src/store/raft-log/guard.js';
 import { openWitnessFile } from '../../src/store/witness-file.js';
 import {
   asked,

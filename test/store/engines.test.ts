@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import test from 'ava';
 import { StorageFailedError, StoreError } from '../../src/store/errors.js';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore, type Engine, type KeyValueStore, type Operation } from '../../src/store/kv.js';
-import { levelEngine } from '../../src/store/level.js';
-import { memoryDisk, memoryEngine } from '../../src/store/memory.js';
-import { rocksdbEngine } from '../../src/store/rocksdb.js';
+import { openKeyValueStore, type Engine, type KeyValueStore, type Operation } from '../../src/store/engines/kv.js';
+import { levelEngine } from '../../src/store/engines/level.js';
+import { memoryDisk, memoryEngine } from '../../src/store/engines/memory.js';
+import { rocksdbEngine } from '../../src/store/engines/rocksdb.js';
 import { diskEngines, seeded, temporaryDirectory } from './harness.js';
 
 /** Each call of a factory's result opens the same disk again. */

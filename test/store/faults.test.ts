@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
-import type { DiskEngine } from '../../src/store/engine.js';
+import type { DiskEngine } from '../../src/store/engines/engine.js';
 import { diskEngines, loaded, openNode, plain, readEntries, seeded, temporaryDirectory } from './harness.js';
 import { nextStep, type Story } from './writer.js';
 

@@ -6,17 +6,17 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import type { WitnessState } from '../../src/audit/storage.js';
 import { layoutOf, readIdentity } from '../../src/store/directory-files.js';
-import { openGuard } from '../../src/store/guard.js';
+import { openGuard } from '../../src/store/raft-log/guard.js';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore } from '../../src/store/kv.js';
+import { openKeyValueStore } from '../../src/store/engines/kv.js';
 import {
   decodeImage,
   decodeOrigin,
   ORIGIN_KEY,
   IMAGE_KEY,
   openedValue,
-} from '../../src/store/ledger-values.js';
-import { decodeBlock, encodeBlock, NO_HASH, type Block } from '../../src/store/log-block.js';
+} from '../../src/store/ledger/values.js';
+import { decodeBlock, encodeBlock, NO_HASH, type Block } from '../../src/store/raft-log/block.js';
 import {
   blockKey,
   BLOCKS_END,
@@ -25,9 +25,9 @@ import {
   OUTLINE_KEY,
   readHardState,
   readOutline,
-} from '../../src/store/log-outline.js';
-import { MARKER_KEY, readMarker } from '../../src/store/log-trim.js';
-import { memoryEngine } from '../../src/store/memory.js';
+} from '../../src/store/raft-log/outline.js';
+import { MARKER_KEY, readMarker } from '../../src/store/raft-log/trim.js';
+import { memoryEngine } from '../../src/store/engines/memory.js';
 import { seal, unseal } from '../../src/store/sealed-value.js';
 import { openWitnessFile } from '../../src/store/witness-file.js';
 import {

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { encodeBundle, MAX_LEAF_BYTES, TILE_WIDTH } from '../../src/audit/tiles.js';
 import { decode, type CborMap } from '../../src/base/cbor.js';
-import { sealBundle, unsealBundle } from '../../src/store/full-bundle.js';
-import { bundleKey } from '../../src/store/ledger-values.js';
+import { sealBundle, unsealBundle } from '../../src/store/ledger/full-bundle.js';
+import { bundleKey } from '../../src/store/ledger/values.js';
 import { seal } from '../../src/store/sealed-value.js';
 import { Random } from '../verify/random.js';
 

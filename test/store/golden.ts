@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LedgerImage, LedgerOrigin } from '../../src/audit/storage.js';
 import { encodeIdentity, type DirectoryIdentity } from '../../src/store/directory-files.js';
-import { createGuard, openGuard, type GuardState } from '../../src/store/guard.js';
-import { encodeImage, encodeOrigin, IMAGE_KEY, ORIGIN_KEY } from '../../src/store/ledger-values.js';
+import { createGuard, openGuard, type GuardState } from '../../src/store/raft-log/guard.js';
+import { encodeImage, encodeOrigin, IMAGE_KEY, ORIGIN_KEY } from '../../src/store/ledger/values.js';
 import { encodeFileHead, encodeFrame, type Order } from '../../src/store/journal/format.js';
-import { encodeBlock, NO_HASH } from '../../src/store/log-block.js';
+import { encodeBlock, NO_HASH } from '../../src/store/raft-log/block.js';
 import {
   blockKey,
   BLOCKS_END,
@@ -16,8 +16,8 @@ import {
   encodeOutline,
   HARD_STATE_KEY,
   type Outline,
-} from '../../src/store/log-outline.js';
-import { encodeMarker, type LogMarker } from '../../src/store/log-trim.js';
+} from '../../src/store/raft-log/outline.js';
+import { encodeMarker, type LogMarker } from '../../src/store/raft-log/trim.js';
 import { seal } from '../../src/store/sealed-value.js';
 import { createWitnessFile, openWitnessFile } from '../../src/store/witness-file.js';
 import { logIndex, nodeId, term } from '../../src/raft/types.js';

@@ -8,7 +8,7 @@ import type { LogBatch, LogImage, RaftLogStore } from '../../src/raft/storage.js
 import { logIndex, term, type Entry, type EntryKind, type HardState } from '../../src/raft/types.js';
 import { openDataDirectory, type DataDirectory } from '../../src/store/data-directory.js';
 import { sha256 } from '../../src/base/crypto.js';
-import type { DiskEngine } from '../../src/store/engine.js';
+import type { DiskEngine } from '../../src/store/engines/engine.js';
 
 const made: string[] = [];
 process.on('exit', () => {
@@ -24,7 +24,7 @@ export function temporaryDirectory(): string {
 
 /** Asked in a child process, because tests must be declared synchronously and the product's answer is a promise. */
 function rocksdbLoads(): boolean {
-  const module = new URL('../../src/store/engine.js', import.meta.url).href;
+  const module = new URL('../../src/store/engines/engine.js', import.meta.url).href;
   const probe = `import('${module}').then(async ({ engineLoads }) => process.exit((await engineLoads('rocksdb')) ? 0 : 1))`;
   return spawnSync(process.execPath, ['-e', probe]).status === 0;
 }

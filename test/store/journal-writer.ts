@@ -5,7 +5,7 @@
 
 import { writeSync } from 'node:fs';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { EVERYTHING, openKeyValueStore, type KeyValueStore } from '../../src/store/kv.js';
+import { EVERYTHING, openKeyValueStore, type KeyValueStore } from '../../src/store/engines/kv.js';
 
 const VALUE = new Uint8Array(1 << 20);
 /** Blocks that stay when the front goes. */

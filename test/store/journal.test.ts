@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import test from 'ava';
 import { decodeFrameHead, encodeFrame, SECTOR } from '../../src/store/journal/format.js';
 import { FILE_BYTES, journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore, type KeyValueStore, type Operation } from '../../src/store/kv.js';
+import { openKeyValueStore, type KeyValueStore, type Operation } from '../../src/store/engines/kv.js';
 import { seeded, temporaryDirectory } from './harness.js';
 import { contentsAfter } from './journal-writer.js';
 

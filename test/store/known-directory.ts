@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { LedgerImage, WitnessState } from '../../src/audit/storage.js';
 import type { DetachedBody } from '../../src/audit/types.js';
 import { openForInspection, type DataDirectory } from '../../src/store/data-directory.js';
-import type { DiskEngine } from '../../src/store/engine.js';
+import type { DiskEngine } from '../../src/store/engines/engine.js';
 import { StoreError } from '../../src/store/errors.js';
 import { sha256 } from '../../src/base/crypto.js';
 import { asked, entry, hardState, loaded, openNode, persist, plain, readEntries, seeded } from './harness.js';

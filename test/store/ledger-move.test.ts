@@ -18,8 +18,8 @@ import type { LedgerImage } from '../../src/audit/storage.js';
 import { logIndex } from '../../src/raft/types.js';
 import { openDataDirectory, recordedEngine, type DataDirectory } from '../../src/store/data-directory.js';
 import { encodeIdentity, layoutOf, readIdentity } from '../../src/store/directory-files.js';
-import type { DiskEngine } from '../../src/store/engine.js';
-import { moveLedger } from '../../src/store/ledger-move.js';
+import type { DiskEngine } from '../../src/store/engines/engine.js';
+import { moveLedger } from '../../src/store/ledger/move.js';
 import { asked, hasRocksdb, noRocksdb, openNode, temporaryDirectory } from './harness.js';
 import { build, outcome } from './known-directory.js';
 

@@ -5,17 +5,17 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { LedgerImage, LedgerStore, LedgerWrites, WitnessState } from '../../src/audit/storage.js';
 import type { DetachedBody } from '../../src/audit/types.js';
-import { stateFormatOf } from '../../src/store/compression.js';
-import { openKeyValueStore } from '../../src/store/kv.js';
-import type { LedgerDatabases } from '../../src/store/ledger-check.js';
-import { openLedgerStore, type LedgerGuard } from '../../src/store/ledger-store.js';
-import { bundleKey, tileKey } from '../../src/store/ledger-values.js';
-import { memoryDisk, memoryEngine } from '../../src/store/memory.js';
-import { WriteNumbers } from '../../src/store/write-numbers.js';
+import { stateFormatOf } from '../../src/store/ledger/compression.js';
+import { openKeyValueStore } from '../../src/store/engines/kv.js';
+import type { LedgerDatabases } from '../../src/store/ledger/check.js';
+import { openLedgerStore, type LedgerGuard } from '../../src/store/ledger/store.js';
+import { bundleKey, tileKey } from '../../src/store/ledger/values.js';
+import { memoryDisk, memoryEngine } from '../../src/store/engines/memory.js';
+import { WriteNumbers } from '../../src/store/ledger/write-numbers.js';
 import { createWitnessFile, openWitnessFile, type OpenWitness } from '../../src/store/witness-file.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { checkpointText, readCheckpoint } from '../../src/verify/checkpoint.js';
+import { checkpointText, readCheckpoint } from '../../src/verify/log/checkpoint.js';
 import { bornAt } from '../authority/cluster.js';
 import { asked, diskEngines, hasRocksdb, noRocksdb, openNode, temporaryDirectory } from './harness.js';
 import { build } from './known-directory.js';
@@ -139,7 +139,7 @@ test('an image older than the one that was synced is noticed; one that was never
   t.regex(error.message, /at entry 77 of the log, but 78 was durable/);
 });
 
-/** RocksDB keeps what was synced last in its write-ahead file; LevelDB's sync moves it into tables (src/store/level.ts). */
+/** RocksDB keeps what was synced last in its write-ahead file; LevelDB's sync moves it into tables (src/store/engines/level.ts). */
 const withRocksdb = hasRocksdb ? test : test.skip;
 
 for (const database of ['tree', 'index']) {

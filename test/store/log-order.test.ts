@@ -2,11 +2,11 @@
 
 import test from 'ava';
 import { logIndex, type Entry } from '../../src/raft/types.js';
-import { Guard, INITIAL_GUARD, type GuardState } from '../../src/store/guard.js';
-import { openKeyValueStore, type Engine, type KeyValueStore } from '../../src/store/kv.js';
-import { blockKey, WALKED_BYTES } from '../../src/store/log-outline.js';
-import { memoryDisk, memoryEngine, type MemoryDisk } from '../../src/store/memory.js';
-import { initialLogContent, openRaftLog, type OpenRaftLog } from '../../src/store/raft-log.js';
+import { Guard, INITIAL_GUARD, type GuardState } from '../../src/store/raft-log/guard.js';
+import { openKeyValueStore, type Engine, type KeyValueStore } from '../../src/store/engines/kv.js';
+import { blockKey, WALKED_BYTES } from '../../src/store/raft-log/outline.js';
+import { memoryDisk, memoryEngine, type MemoryDisk } from '../../src/store/engines/memory.js';
+import { initialLogContent, openRaftLog, type OpenRaftLog } from '../../src/store/raft-log/raft-log.js';
 import type { SlotFile } from '../../src/store/slot-file.js';
 import { entries, entry, hardState, loaded, persist, plain, readEntries } from './harness.js';
 

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import { Ledger } from '../../src/audit/ledger.js';
 import type { LedgerImage, LedgerStore } from '../../src/audit/storage.js';
-import { leafHash, verifyConsistency, verifyInclusion } from '../../src/verify/merkle.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '../../src/verify/log/merkle.js';
 import { Random } from '../verify/random.js';
 import { asked, diskEngines, openNode, temporaryDirectory } from './harness.js';
 

@@ -15,8 +15,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { openKeyValueStore } from '../../src/store/kv.js';
-import { levelEngine } from '../../src/store/level.js';
+import { openKeyValueStore } from '../../src/store/engines/kv.js';
+import { levelEngine } from '../../src/store/engines/level.js';
 import { temporaryDirectory } from './harness.js';
 
 const key = Uint8Array.of(1);
@@ -94,7 +94,7 @@ const reason = twoVolumes ? '' : ` (${elsewhere} is no other volume here)`;
 );
 
 const program = `
-  import { levelEngine } from '${join(process.cwd(), 'dist/src/store/level.js')}';
+  import { levelEngine } from '${join(process.cwd(), 'dist/src/store/engines/level.js')}';
   await levelEngine(process.argv[1], 'beside').open({ readOnly: true, createIfMissing: false });
   process.stdout.write('open');
   setInterval(() => undefined, 1000);

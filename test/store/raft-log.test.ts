@@ -13,7 +13,7 @@ import {
   type LogIndex,
   type Term,
 } from '../../src/raft/types.js';
-import { GUARD_LAG_MS } from '../../src/store/guard.js';
+import { GUARD_LAG_MS } from '../../src/store/raft-log/guard.js';
 import {
   diskEngines,
   entries,

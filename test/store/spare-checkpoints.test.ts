@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { sha256 } from '../../src/base/crypto.js';
-import { SpareCheckpoints } from '../../src/store/spare-checkpoints.js';
-import { checkpointText } from '../../src/verify/checkpoint.js';
+import { SpareCheckpoints } from '../../src/store/ledger/spare-checkpoints.js';
+import { checkpointText } from '../../src/verify/log/checkpoint.js';
 import { Random } from '../verify/random.js';
 
 function note(size: number, members: number): Uint8Array {

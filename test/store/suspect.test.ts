@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { LogRepair } from '../../src/node/log-repair.js';
-import { decodeSnapshotMessage } from '../../src/node/snapshot-messages.js';
+import { LogRepair } from '../../src/node/catch-up/log-repair.js';
+import { decodeSnapshotMessage } from '../../src/node/catch-up/snapshot-messages.js';
 import { logIndex, type Entry } from '../../src/raft/types.js';
 import type { DataDirectory } from '../../src/store/data-directory.js';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore } from '../../src/store/kv.js';
-import { HARD_STATE_KEY, blockKey } from '../../src/store/log-outline.js';
+import { openKeyValueStore } from '../../src/store/engines/kv.js';
+import { HARD_STATE_KEY, blockKey } from '../../src/store/raft-log/outline.js';
 import { monoNs } from '../../src/time/types.js';
 import {
   diskEngines,

@@ -7,8 +7,8 @@ import test from 'ava';
 import { logIndex } from '../../src/raft/types.js';
 import { inspectDirectory } from '../../src/store/inspection.js';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { EVERYTHING, openKeyValueStore } from '../../src/store/kv.js';
-import { blockKey } from '../../src/store/log-outline.js';
+import { EVERYTHING, openKeyValueStore } from '../../src/store/engines/kv.js';
+import { blockKey } from '../../src/store/raft-log/outline.js';
 import {
   diskEngines,
   entries,

@@ -7,7 +7,7 @@
 import { existsSync, writeFileSync, writeSync } from 'node:fs';
 import { logIndex, type Entry } from '../../src/raft/types.js';
 import type { LogBatch, RaftLogStore } from '../../src/raft/storage.js';
-import type { DiskEngine } from '../../src/store/engine.js';
+import type { DiskEngine } from '../../src/store/engines/engine.js';
 import { StoreError } from '../../src/store/errors.js';
 import { endProcess } from '../../src/store/process-end.js';
 import { entry, hardState, openNode, persist, seeded } from './harness.js';

@@ -1,11 +1,11 @@
 /** What somebody sees before signing another person's order rests on signatures, not on the word of the node that was asked. */
 
 import test from 'ava';
-import { statementFields } from '../../cmd/taactl/order-text.js';
-import { proposalAt } from '../../cmd/taactl/proposal.js';
-import { hasSpareApprover } from '../../cmd/taactl/approvers.js';
-import { waitsUntilText } from '../../cmd/taactl/waiting.js';
-import { WAITS } from '../../src/authority/waiting-orders.js';
+import { statementFields } from '../../cmd/taactl/order/text.js';
+import { proposalAt } from '../../cmd/taactl/order/proposal.js';
+import { hasSpareApprover } from '../../cmd/taactl/order/approvers.js';
+import { waitsUntilText } from '../../cmd/taactl/order/waiting.js';
+import { WAITS } from '../../src/authority/approval/waiting-orders.js';
 import { statementOf, type Order } from '../../src/authority/orders/index.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { encode } from '../../src/base/cbor.js';
@@ -14,7 +14,7 @@ import type { Connection } from '../../src/operator/connection.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
 import { orderToBeSigned } from '../../src/verify/orders.js';
-import type { Person } from '../../src/verify/people.js';
+import type { Person } from '../../src/verify/members/people.js';
 
 const cluster = 'taa.example';
 const ada = softwareSigner(generateKey('ecdsa-p256'));

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { encode } from '../../src/base/cbor.js';
-import { policyOfMembership } from '../../src/verify/membership.js';
+import { policyOfMembership } from '../../src/verify/members/membership.js';
 import { copiedDirectory } from './copied-directory.js';
 import { isOneSentence, taactl } from './run.js';
 

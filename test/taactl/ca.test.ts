@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { checkConfiguration } from '../../src/host/check.js';
+import { checkConfiguration } from '../../src/host/config/check.js';
 import { readCredentials } from '../../src/operator/credentials.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { findPackageRoot } from '../../src/files/package-root.js';

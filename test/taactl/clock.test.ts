@@ -1,9 +1,9 @@
 /** What `taactl clock` makes of the nodes' answers. */
 
 import test from 'ava';
-import { factTable } from '../../cmd/taactl/clock-history.js';
-import { nothingInCommon } from '../../cmd/taactl/clock-import.js';
-import { clockTable, sourceFields } from '../../cmd/taactl/clock.js';
+import { factTable } from '../../cmd/taactl/commands/clock/history.js';
+import { nothingInCommon } from '../../cmd/taactl/commands/clock/import.js';
+import { clockTable, sourceFields } from '../../cmd/taactl/commands/clock/index.js';
 import { parseCggtts } from '../../src/time/cggtts.js';
 import { taiNs } from '../../src/time/types.js';
 import type { GetClockResponse__Output } from '../../src/wire/gen/taa/v1/GetClockResponse.js';

@@ -1,7 +1,7 @@
 /** How people name a device on the command line. */
 
 import test from 'ava';
-import { devicesMeant, theDevice } from '../../cmd/taactl/devices.js';
+import { devicesMeant, theDevice } from '../../cmd/taactl/cli/device-lookup.js';
 import { isOneSentence } from './run.js';
 import { twoNodes } from './two-nodes.js';
 

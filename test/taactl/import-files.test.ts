@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { compareFiles, warningsOf } from '../../cmd/taactl/clock-import.js';
-import { readImports, readInForce, requireRoom } from '../../cmd/taactl/import-files.js';
-import type { Connected } from '../../cmd/taactl/settings.js';
+import { compareFiles, warningsOf } from '../../cmd/taactl/commands/clock/import.js';
+import { readImports, readInForce, requireRoom } from '../../cmd/taactl/commands/clock/import-files.js';
+import type { Connected } from '../../cmd/taactl/cli/settings.js';
 import { parseCggtts } from '../../src/time/cggtts.js';
 import { cggtts, type Track } from '../time/transfer-files.js';
 import { directoryFor } from '../directory-for.js';

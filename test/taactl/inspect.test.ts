@@ -4,8 +4,8 @@ import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFi
 import { basename, join } from 'node:path';
 import test from 'ava';
 import { journalEngine } from '../../src/store/journal/journal.js';
-import { openKeyValueStore } from '../../src/store/kv.js';
-import { blockKey } from '../../src/store/log-outline.js';
+import { openKeyValueStore } from '../../src/store/engines/kv.js';
+import { blockKey } from '../../src/store/raft-log/outline.js';
 import {
   asked,
   diskEngines,

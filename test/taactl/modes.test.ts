@@ -1,10 +1,10 @@
 /** --dry-run and --watch, and the words that stand for others. */
 
 import test from 'ava';
-import { describeProgram, everyCommand } from '../../cmd/taactl/description.js';
-import { watchable } from '../../cmd/taactl/modes.js';
-import type { Surroundings } from '../../cmd/taactl/settings.js';
-import { watch } from '../../cmd/taactl/watch.js';
+import { describeProgram, everyCommand } from '../../cmd/taactl/commands/completion/description.js';
+import { watchable } from '../../cmd/taactl/cli/modes.js';
+import type { Surroundings } from '../../cmd/taactl/cli/settings.js';
+import { watch } from '../../cmd/taactl/cli/watch.js';
 import { commandLine } from '../../cmd/taactl/words.js';
 import { Connection } from '../../src/operator/connection.js';
 import { cluster, clusterId } from '../rpc/fake-node.js';

@@ -8,7 +8,7 @@ import {
   undeliveredNotices,
 } from '../../cmd/taactl/commands/notice/deliveries.js';
 import { mailTestRows } from '../../cmd/taactl/commands/notice/mail-test.js';
-import type { Contact } from '../../src/authority/subscriber-details.js';
+import type { Contact } from '../../src/authority/subscribers/details.js';
 import type { ListNoticesResponse__Output } from '../../src/wire/gen/taa/v1/ListNoticesResponse.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { taactl } from './run.js';

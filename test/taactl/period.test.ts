@@ -1,6 +1,6 @@
 import test from 'ava';
-import { utc } from '../../cmd/taactl/durations.js';
-import { periodOf, type PeriodFlags } from '../../cmd/taactl/period.js';
+import { utc } from '../../cmd/taactl/cli/durations.js';
+import { periodOf, type PeriodFlags } from '../../cmd/taactl/cli/period.js';
 import { csvOf } from '../../src/base/csv.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { parseUtc } from '../../src/time/utc-label.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { policyIn } from '../../cmd/taactl/policy.js';
+import { policyIn } from '../../cmd/taactl/commands/policy/index.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-policy-'));
 test.after.always(() => rmSync(directory, { recursive: true }));

@@ -7,8 +7,8 @@ import {
   requireHarmlessFor,
   requireNoGaps,
   requireOffsetsWithin,
-} from '../../cmd/taactl/policy-gaps.js';
-import type { Connected } from '../../cmd/taactl/settings.js';
+} from '../../cmd/taactl/commands/policy/gaps.js';
+import type { Connected } from '../../cmd/taactl/cli/settings.js';
 import { DEFAULT_AUDIT_POLICY } from '../../src/authority/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../src/time/types.js';
 import { auditPolicyToProto } from '../../src/wire/common-mapping.js';

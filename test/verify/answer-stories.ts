@@ -1,6 +1,6 @@
 /** A TSA with a token that everything vouches for, and what may be found out about it later. */
 
-import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
+import { bracketFromLog } from '../../src/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../src/time/types.js';
 import { readTimeStampToken } from '../../src/verify/time-stamp-token.js';

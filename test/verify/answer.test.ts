@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
-import { knowsMore, withDoubt } from '../../src/auditor/evidence-source.js';
-import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
+import { bracketFromLog } from '../../src/auditor/evidence/bracket.js';
+import { knowsMore, withDoubt } from '../../src/auditor/evidence/source.js';
+import { receiptFromLog } from '../../src/auditor/evidence/receipt.js';
 import { decode, encode, type CborMap } from '../../src/base/cbor.js';
 import { readInstant } from '../../src/files/written-instant.js';
 import { generateKey } from '../../src/pki/signer.js';
@@ -26,7 +26,7 @@ import {
   type Asked,
   type JudgedMoment,
 } from '../../src/verify/index.js';
-import { hasGap } from '../../src/verify/moment-evidence.js';
+import { hasGap } from '../../src/verify/moment/evidence.js';
 import { clusterId, runOf, S } from '../authority/cluster.js';
 import {
   audited,

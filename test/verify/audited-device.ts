@@ -5,12 +5,12 @@
 
 import type { Order } from '../../src/authority/orders/index.js';
 import type { MeasurementFacts } from '../../src/authority/model.js';
-import type { BracketSource } from '../../src/auditor/bracket-from-log.js';
-import { doubtsFileFromLog } from '../../src/auditor/doubts-from-log.js';
+import type { BracketSource } from '../../src/auditor/evidence/bracket.js';
+import { doubtsFileFromLog } from '../../src/auditor/evidence/doubts-from-log.js';
 import { birthAuthority } from '../../src/authority/authority.js';
 import { activeStaff } from '../../src/authority/orders/release-held.js';
-import { encodeMembershipSteps } from '../../src/verify/membership-chain.js';
-import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/recovery.js';
+import { encodeMembershipSteps } from '../../src/verify/members/membership-chain.js';
+import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/members/recovery.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../src/time/types.js';
 import { concat } from '../../src/base/bytes.js';
@@ -20,12 +20,12 @@ import {
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../src/verify/checkpoint.js';
-import { nodesOf } from '../../src/verify/checkpoint-policy.js';
-import { trustOfGenesis } from '../../src/verify/certificate-bundle.js';
+} from '../../src/verify/log/checkpoint.js';
+import { nodesOf } from '../../src/verify/log/checkpoint-policy.js';
+import { trustOfGenesis } from '../../src/verify/certificate/bundle.js';
 import { sha256 } from '../../src/base/crypto.js';
-import { formatNote } from '../../src/verify/note.js';
-import { encodeUnits } from '../../src/verify/units.js';
+import { formatNote } from '../../src/verify/log/note.js';
+import { encodeUnits } from '../../src/verify/moment/units.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import { signGenesis } from './genesis-fixture.js';
 import { NaiveTree } from '../audit/naive-tree.js';

@@ -2,17 +2,17 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { taiNs } from '../../src/time/types.js';
-import { readCertificateRecord, readMeasurementRecord } from '../../src/verify/audit-records.js';
+import { readCertificateRecord, readMeasurementRecord } from '../../src/verify/log/audit-records.js';
 import { encode } from '../../src/base/cbor.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
   type BundleRefusalCode,
-} from '../../src/verify/certificate-bundle.js';
+} from '../../src/verify/certificate/bundle.js';
 import { equalBytes } from '../../src/base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '../../src/base/crypto.js';
-import { encodeReceipt } from '../../src/verify/receipt.js';
-import { statementCodec } from '../../src/authority/statements.js';
+import { encodeReceipt } from '../../src/verify/log/receipt.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { Cluster, factsOf, keyOf, sign } from '../authority/cluster.js';
 import {

@@ -1,8 +1,8 @@
 /** Certificates with their receipts, honest ones and such as a thief of keys could make, with what verifiers must say of them. */
 
 import { encode } from '../../src/base/cbor.js';
-import { trustOfGenesis, type BundleRefusalCode } from '../../src/verify/certificate-bundle.js';
-import type { CheckpointPolicy, PolicyNode } from '../../src/verify/checkpoint-policy.js';
+import { trustOfGenesis, type BundleRefusalCode } from '../../src/verify/certificate/bundle.js';
+import type { CheckpointPolicy, PolicyNode } from '../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
@@ -10,12 +10,12 @@ import {
   plainLine,
   plainMessage,
   type Checkpoint,
-} from '../../src/verify/checkpoint.js';
-import { leafHash } from '../../src/verify/merkle.js';
-import { formatNote } from '../../src/verify/note.js';
-import { encodeReceipt, type ReceiptBundle } from '../../src/verify/receipt.js';
-import { assembleStatement, statementToBeSigned } from '../../src/verify/signed-statement.js';
-import { encodeStatement, type TimeAuditStatement } from '../../src/verify/statement.js';
+} from '../../src/verify/log/checkpoint.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
+import { formatNote } from '../../src/verify/log/note.js';
+import { encodeReceipt, type ReceiptBundle } from '../../src/verify/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '../../src/verify/certificate/signed-statement.js';
+import { encodeStatement, type TimeAuditStatement } from '../../src/verify/certificate/statement.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { born, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
 import { text } from './random.js';

@@ -1,12 +1,12 @@
 import test from 'ava';
-import { CheckpointPolicyError, checkpointPolicy, verifierKeys } from '../../src/verify/checkpoint-policy.js';
+import { CheckpointPolicyError, checkpointPolicy, verifierKeys } from '../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   parseCheckpointText,
   verifyCheckpoint,
   type Checkpoint,
   type CheckpointReason,
-} from '../../src/verify/checkpoint.js';
+} from '../../src/verify/log/checkpoint.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { sha256 } from '../../src/base/crypto.js';
 import {
@@ -15,8 +15,8 @@ import {
   formatVerifierKey,
   parseNote,
   parseVerifierKey,
-} from '../../src/verify/note.js';
-import { formatTlogProof, parseTlogProof } from '../../src/verify/tlog-proof.js';
+} from '../../src/verify/log/note.js';
+import { formatTlogProof, parseTlogProof } from '../../src/verify/log/tlog-proof.js';
 import { ORIGIN, SECONDS, keys, logKey, plainBy, signedNote, stampedBy, testPolicy } from './log-keys.js';
 import { Random, text, unhex } from './random.js';
 

@@ -1,7 +1,7 @@
 /** The one decision about what is in doubt, and the file that proves the doubts of a device. */
 
 import test from 'ava';
-import { doubtsFileFromLog } from '../../src/auditor/doubts-from-log.js';
+import { doubtsFileFromLog } from '../../src/auditor/evidence/doubts-from-log.js';
 import { hexOf } from '../../src/base/bytes.js';
 import { encode } from '../../src/base/cbor.js';
 import { nodeVerifier, sha256 } from '../../src/base/crypto.js';
@@ -16,7 +16,7 @@ import {
 } from '../../src/verify/doubts/doubt.js';
 import { decodeDoubtsFile, encodeDoubtsFile, verifyDoubts } from '../../src/verify/doubts/file.js';
 import { DoubtTree, MAX_DOUBTS } from '../../src/verify/doubts/lists.js';
-import { leafHash, verifyInclusion } from '../../src/verify/merkle.js';
+import { leafHash, verifyInclusion } from '../../src/verify/log/merkle.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { clusterId, S, START } from '../authority/cluster.js';
 import { clockChange } from '../authority/doubt-stories.js';

@@ -10,9 +10,9 @@ import { bitString, integer, octetString, oid, sequence, utf8String } from '../.
 import { oids } from '../../src/base/oids.js';
 import * as ofBrowser from '../../src/public/crypto.js';
 import { NS_PER_S } from '../../src/time/types.js';
-import { readSignedData } from '../../src/verify/cms.js';
+import { readSignedData } from '../../src/verify/certificate/cms.js';
 import { looksLikeToken } from '../../src/verify/file-kinds.js';
-import { judgeSigner } from '../../src/verify/moment-signer.js';
+import { judgeSigner } from '../../src/verify/moment/signer.js';
 import {
   checkSignature,
   isTokenOf,
@@ -21,8 +21,8 @@ import {
   type TimeStampToken,
   type UnitCertificate,
 } from '../../src/verify/time-stamp-token.js';
-import { decodeBracket } from '../../src/verify/bracket.js';
-import { decodeReceipt } from '../../src/verify/receipt.js';
+import { decodeBracket } from '../../src/verify/moment/bracket.js';
+import { decodeReceipt } from '../../src/verify/log/receipt.js';
 import { MAX_TOKEN_BYTES } from '../../src/verify/token/envelope.js';
 import { fixture } from './fixtures.js';
 import { inBer, indefinite, makeToken, unitCertificate } from './token-maker.js';

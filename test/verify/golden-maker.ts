@@ -6,8 +6,8 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { assembleStatement, statementToBeSigned } from '../../src/verify/signed-statement.js';
-import { encodeStatement } from '../../src/verify/statement.js';
+import { assembleStatement, statementToBeSigned } from '../../src/verify/certificate/signed-statement.js';
+import { encodeStatement } from '../../src/verify/certificate/statement.js';
 import { encodeGenesis, genesisHash } from '../../src/verify/genesis.js';
 import { genesisFixture, signGenesis } from './genesis-fixture.js';
 import { confirmedStatement, statement } from './statement-fixture.js';

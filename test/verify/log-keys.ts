@@ -5,7 +5,7 @@ import {
   checkpointPolicy,
   type CheckpointPolicy,
   type PolicyNode,
-} from '../../src/verify/checkpoint-policy.js';
+} from '../../src/verify/log/checkpoint-policy.js';
 import {
   cosignatureLine,
   cosignatureMessage,
@@ -13,8 +13,8 @@ import {
   plainLine,
   plainMessage,
   type Checkpoint,
-} from '../../src/verify/checkpoint.js';
-import { formatNote, type NoteSignature } from '../../src/verify/note.js';
+} from '../../src/verify/log/checkpoint.js';
+import { formatNote, type NoteSignature } from '../../src/verify/log/note.js';
 
 export interface LogKey {
   readonly raw: Uint8Array;

@@ -5,8 +5,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeMembershipSteps } from '../../src/verify/membership-chain.js';
-import { policyOfMembership } from '../../src/verify/membership.js';
+import { encodeMembershipSteps } from '../../src/verify/members/membership-chain.js';
+import { policyOfMembership } from '../../src/verify/members/membership.js';
 import { signGenesis } from './genesis-fixture.js';
 import { MembersFixture } from './membership-fixture.js';
 

@@ -1,33 +1,33 @@
 /** A cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
 
 import { statementOf } from '../../src/authority/orders/index.js';
-import type { MembershipOrder } from '../../src/verify/membership-orders.js';
+import type { MembershipOrder } from '../../src/verify/members/membership-orders.js';
 import { rawEd25519, generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
 import { encode } from '../../src/base/cbor.js';
-import { nodesOf, type CheckpointPolicy } from '../../src/verify/checkpoint-policy.js';
+import { nodesOf, type CheckpointPolicy } from '../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   cosignatureLine,
   cosignatureMessage,
   plainLine,
   plainMessage,
-} from '../../src/verify/checkpoint.js';
+} from '../../src/verify/log/checkpoint.js';
 import type { Genesis } from '../../src/verify/genesis.js';
-import { leafHash } from '../../src/verify/merkle.js';
-import type { MembershipStep } from '../../src/verify/membership-chain.js';
+import { leafHash } from '../../src/verify/log/merkle.js';
+import type { MembershipStep } from '../../src/verify/members/membership-chain.js';
 import {
   changeMembership,
   membershipOfGenesis,
   policyOfMembership,
   type Member,
   type Membership,
-} from '../../src/verify/membership.js';
-import { formatNote } from '../../src/verify/note.js';
+} from '../../src/verify/members/membership.js';
+import { formatNote } from '../../src/verify/log/note.js';
 import { orderToBeSigned, type SignedOrder } from '../../src/verify/orders.js';
-import { encodeReceipt } from '../../src/verify/receipt.js';
-import { assembleStatement, statementToBeSigned } from '../../src/verify/signed-statement.js';
-import { encodeStatement } from '../../src/verify/statement.js';
+import { encodeReceipt } from '../../src/verify/log/receipt.js';
+import { assembleStatement, statementToBeSigned } from '../../src/verify/certificate/signed-statement.js';
+import { encodeStatement } from '../../src/verify/certificate/statement.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { born, clusterId, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
 import { text } from './random.js';

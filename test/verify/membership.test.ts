@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { statementCodec } from '../../src/authority/statements.js';
+import { statementCodec } from '../../src/authority/audits/statements.js';
 import { generateKey, softwareSigner } from '../../src/pki/signer.js';
 import { taiNs } from '../../src/time/types.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate-bundle.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../src/verify/certificate/bundle.js';
 import { CborError, encode } from '../../src/base/cbor.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
@@ -15,10 +15,10 @@ import {
   followMembership,
   membershipTrust,
   type MembershipStep,
-} from '../../src/verify/membership-chain.js';
-import { criticalSites, policyOfMembership, type Member } from '../../src/verify/membership.js';
-import { decodeReceipt, encodeReceipt } from '../../src/verify/receipt.js';
-import { encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/recovery.js';
+} from '../../src/verify/members/membership-chain.js';
+import { criticalSites, policyOfMembership, type Member } from '../../src/verify/members/membership.js';
+import { decodeReceipt, encodeReceipt } from '../../src/verify/log/receipt.js';
+import { encodeRecoveryOrder, recoveryToBeSigned } from '../../src/verify/members/recovery.js';
 import { fixture } from './fixtures.js';
 import { clusterId } from './genesis-fixture.js';
 import { MembersFixture, changed } from './membership-fixture.js';

@@ -6,7 +6,7 @@ import {
   nodeHash,
   verifyConsistency,
   verifyInclusion,
-} from '../../src/verify/merkle.js';
+} from '../../src/verify/log/merkle.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { Random, hex, unhex } from './random.js';
 

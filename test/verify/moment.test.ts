@@ -1,15 +1,15 @@
 /** What a court asks about one moment, answered from files alone: was the clock vouched for, and was the TSA allowed to issue? */
 
 import test from 'ava';
-import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
-import { receiptFromLog } from '../../src/auditor/receipt-from-log.js';
-import { readMeasurementRecord } from '../../src/verify/audit-records.js';
-import { decodeBracket, encodeBracket, type Bracket } from '../../src/verify/bracket.js';
+import { bracketFromLog } from '../../src/auditor/evidence/bracket.js';
+import { receiptFromLog } from '../../src/auditor/evidence/receipt.js';
+import { readMeasurementRecord } from '../../src/verify/log/audit-records.js';
+import { decodeBracket, encodeBracket, type Bracket } from '../../src/verify/moment/bracket.js';
 import { bytesOf } from '../../src/base/bytes.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { isOfOneLog } from '../../src/verify/moment-evidence.js';
-import { judgeMoment, type JudgedMoment } from '../../src/verify/moment.js';
-import { decodeReceipt, encodeReceipt } from '../../src/verify/receipt.js';
+import { isOfOneLog } from '../../src/verify/moment/evidence.js';
+import { judgeMoment, type JudgedMoment } from '../../src/verify/moment/index.js';
+import { decodeReceipt, encodeReceipt } from '../../src/verify/log/receipt.js';
 import { S } from '../authority/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from './audited-device.js';
 

@@ -7,7 +7,7 @@ import {
   verifyReceipt,
   type ReceiptBundle,
   type ReceiptReason,
-} from '../../src/verify/receipt.js';
+} from '../../src/verify/log/receipt.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { ORIGIN, signedNote, testPolicy } from './log-keys.js';
 import { Random, text } from './random.js';

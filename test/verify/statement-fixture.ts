@@ -2,7 +2,7 @@
 
 import { durNs, taiNs } from '../../src/time/types.js';
 import { taaOids } from '../../src/base/oids.js';
-import { differenceOf, type TimeAuditStatement } from '../../src/verify/statement.js';
+import { differenceOf, type TimeAuditStatement } from '../../src/verify/certificate/statement.js';
 import { clusterId } from './genesis-fixture.js';
 
 const ms = (value: number) => durNs(BigInt(Math.round(value * 1e6)));

@@ -6,10 +6,10 @@ import test from 'ava';
 import { encodePem } from '../../src/pki/pem.js';
 import { durNs, taiNs } from '../../src/time/types.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { clockConfirmation } from '../../src/verify/confirmation.js';
+import { clockConfirmation } from '../../src/verify/certificate/confirmation.js';
 import { DerReader, Tag, encode, integer, octetString, oid, sequence } from '../../src/base/der.js';
 import { taaOids } from '../../src/base/oids.js';
-import { readSignedData, signedAttributes } from '../../src/verify/cms.js';
+import { readSignedData, signedAttributes } from '../../src/verify/certificate/cms.js';
 import {
   assembleStatement,
   covers,
@@ -18,14 +18,14 @@ import {
   verifyStatement,
   type StatementRefusalCode,
   type StatementTrust,
-} from '../../src/verify/signed-statement.js';
+} from '../../src/verify/certificate/signed-statement.js';
 import {
   StatementError,
   decodeStatement,
   differenceOf,
   encodeStatement,
   type TimeAuditStatement,
-} from '../../src/verify/statement.js';
+} from '../../src/verify/certificate/statement.js';
 import { parseCertificate } from '../../src/base/x509.js';
 import { born, clusterId, genesisFixture } from './genesis-fixture.js';
 import { Random } from './random.js';

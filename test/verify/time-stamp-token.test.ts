@@ -6,17 +6,17 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '../../src/auditor/bracket-from-log.js';
+import { bracketFromLog } from '../../src/auditor/evidence/bracket.js';
 import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { taiNs } from '../../src/time/types.js';
 import { formatUtc } from '../../src/time/utc-label.js';
-import { decodeBracket, encodeBracket } from '../../src/verify/bracket.js';
-import { trustOfGenesis } from '../../src/verify/certificate-bundle.js';
+import { decodeBracket, encodeBracket } from '../../src/verify/moment/bracket.js';
+import { trustOfGenesis } from '../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../src/verify/genesis.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { readEvidence } from '../../src/verify/moment-evidence.js';
-import { judgeSigner } from '../../src/verify/moment-signer.js';
-import { judgeMoment } from '../../src/verify/moment.js';
+import { readEvidence } from '../../src/verify/moment/evidence.js';
+import { judgeSigner } from '../../src/verify/moment/signer.js';
+import { judgeMoment } from '../../src/verify/moment/index.js';
 import {
   isTokenOf,
   readTimeStampToken,

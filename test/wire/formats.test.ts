@@ -3,7 +3,7 @@
 import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { decodeClockWord } from '../../src/node/cluster-time.js';
+import { decodeClockWord } from '../../src/node/cluster-time/cluster-time.js';
 import { readMemberFile } from '../../src/operator/genesis-making.js';
 import { readOutline } from '../../src/operator/recovering.js';
 import { openKeyDirectory } from '../../src/pki/key-store.js';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { encodeClockWord } from '../../src/node/cluster-time.js';
+import { encodeClockWord } from '../../src/node/cluster-time/cluster-time.js';
 import { encodeMessage } from '../../src/raft/codec.js';
 import type { Stop } from '../../src/sdk/core/interlock.js';
 import { readingsStatement, stopStatement } from '../../src/sdk/core/statements.js';

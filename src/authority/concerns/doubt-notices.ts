@@ -2,9 +2,9 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { TaiNs } from '../../time/types.js';
-import { tell } from '../outbox.js';
-import { bearsOnReportsSince } from '../reports.js';
-import type { Turn } from '../turn.js';
+import { tell } from '../subscribers/outbox.js';
+import { bearsOnReportsSince } from '../subscribers/reports.js';
+import type { Turn } from '../apply-context.js';
 import type { doubtWords } from './titles.js';
 
 interface Period {

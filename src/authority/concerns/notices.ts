@@ -1,8 +1,8 @@
 /** Notices about restrictions of devices, addressed to the subscribers that own them. */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { tell } from '../outbox.js';
-import type { Turn } from '../turn.js';
+import { tell } from '../subscribers/outbox.js';
+import type { Turn } from '../apply-context.js';
 
 /** One notice for each subscriber, however many of its devices were released from the hold after a recovery. */
 export function tellOfRelease(turn: Turn, leaf: LeafIndex, devices: readonly string[]): void {

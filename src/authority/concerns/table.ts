@@ -6,7 +6,7 @@
  * for every kind of concern. test/history/concerns.test.ts demands a scenario for each, which must reach all three.
  */
 
-import type { NoticeKind } from '../notice-kinds.js';
+import type { NoticeKind } from '../subscribers/notice-kinds.js';
 import type { RecordType } from '../records.js';
 
 interface ConcernInfo {

@@ -1,7 +1,7 @@
 /** What a concern and its cause are called, in the same words in notices, on the console and in reports. */
 
 import { incidentCauses } from '../../register/incidents.js';
-import type { Language } from '../subscriber-details.js';
+import type { Language } from '../subscribers/details.js';
 import { concerns } from './table.js';
 
 type Words = Readonly<Record<Language, string>>;

@@ -1,6 +1,6 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, spki } from '../../verify/order-fields.js';
-import { changeDevice } from '../clients.js';
+import { changeDevice } from '../audits/sessions.js';
 import { accept, refuse } from '../refusals.js';
 import { MAX_CREDENTIALS } from '../state.js';
 import { device } from './fields.js';

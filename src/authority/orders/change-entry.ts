@@ -1,9 +1,9 @@
 import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, stagesOf } from '../../register/kinds.js';
-import { faultOfNarrowing, tellOfEntry } from '../entry-notices.js';
+import { faultOfNarrowing, tellOfEntry } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
-import { documentsOf, faultOfFields, nameDocument, noRoomFor, openEntryOf } from '../register.js';
+import { documentsOf, faultOfFields, nameDocument, noRoomFor, openEntryOf } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 const change: Field<Partial<EntryFields>> = {

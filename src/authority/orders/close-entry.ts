@@ -1,9 +1,9 @@
 import { oneOf, orderFormat, reason, uint } from '../../verify/order-fields.js';
 import { outcomes } from '../../register/entry.js';
 import { entryKindNames, entryKinds } from '../../register/kinds.js';
-import { tellOfEntry } from '../entry-notices.js';
+import { tellOfEntry } from '../subscribers/entry-notices.js';
 import { accept } from '../refusals.js';
-import { openEntryOf } from '../register.js';
+import { openEntryOf } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 /** Closes an entry of the register. It stays in the log, and for a year in the state. */

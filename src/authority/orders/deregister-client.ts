@@ -1,6 +1,6 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
 import { accept, refuse } from '../refusals.js';
-import { farewell } from '../subscribers.js';
+import { farewell } from '../subscribers/subscribers.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -7,11 +7,11 @@ import { hexOf } from '../../base/bytes.js';
 import { parse } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { personNamed } from '../../verify/people.js';
+import { personNamed } from '../../verify/members/people.js';
 import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import type { State } from '../state.js';
-import { Turn, type AuthorityDeps } from '../turn.js';
-import { propose, signaturesFor, voteOn } from '../waiting-orders.js';
+import { Turn, type AuthorityDeps } from '../apply-context.js';
+import { propose, signaturesFor, voteOn } from '../approval/waiting-orders.js';
 import type { TaiNs } from '../../time/types.js';
 import { mayOrder, obey, orderIn, type Submitted } from './index.js';
 

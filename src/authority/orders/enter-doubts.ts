@@ -4,7 +4,7 @@ import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
 import { orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';
 import { noteDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 import { orderKind } from './kind.js';
 
 /** In one order. Its statement has at most 16 KiB. */

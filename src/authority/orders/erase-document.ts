@@ -1,7 +1,7 @@
 import { hexOf } from '../../base/bytes.js';
 import { bytes, orderFormat, reason } from '../../verify/order-fields.js';
 import { accept, refuse } from '../refusals.js';
-import { eraseDocument as erase } from '../register.js';
+import { eraseDocument as erase } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 /** Erases a document, or the texts of an entry, at every node and for ever. The log keeps its salted hash, from which nothing follows. */

@@ -1,7 +1,7 @@
 import { concat, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { orderFormat, reason, text } from '../../verify/order-fields.js';
-import { eraseNames } from '../names.js';
+import { eraseNames } from '../subscribers/names.js';
 import { accept, refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';

@@ -4,7 +4,7 @@ import { orderFormat } from '../../verify/order-fields.js';
 import { posixOfMjd } from '../../time/transfer-text.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';
 import { accept } from '../refusals.js';
-import { bearsOnReports } from '../reports.js';
+import { bearsOnReports } from '../subscribers/reports.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -4,9 +4,9 @@ import { commonView } from '../../time/common-view.js';
 import { orderFormat } from '../../verify/order-fields.js';
 import { CommonViewFiles } from '../common-view-files.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';
-import { everMember } from '../members.js';
+import { everMember } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports } from '../reports.js';
+import { bearsOnReports } from '../subscribers/reports.js';
 import { details, node } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -1,7 +1,7 @@
 /**
  * All orders that people can give. Each is described once, in its own file; from the list below follow the type `Order`, how
  * orders are read and written, who may give them, what they do, and what an auditor compares. Orders about members and people have
- * their fields in src/verify, which follows them offline and says why (src/verify/membership-orders.ts).
+ * their fields in src/verify, which follows them offline and says why (src/verify/members/membership-orders.ts).
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -10,15 +10,15 @@ import type { CborReader } from '../../base/cbor-reader.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { Role } from '../../verify/identity.js';
 import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../verify/orders.js';
-import type { People, Person } from '../../verify/people.js';
-import { personOrders, type PersonOrder } from '../../verify/person-orders.js';
-import { ALONE, type Question } from '../approvals.js';
+import type { People, Person } from '../../verify/members/people.js';
+import { personOrders, type PersonOrder } from '../../verify/members/person-orders.js';
+import { ALONE, type Question } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
-import { refusalOfKey } from '../spent-keys.js';
+import { refusalOfKey } from '../members/revoked-keys.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../state.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 import { addCredential } from './add-credential.js';
 import { addNode } from './add-node.js';
 import { approveLeapTable } from './approve-leap-table.js';

@@ -3,12 +3,12 @@
 import type { LeafIndex } from '../../audit/types.js';
 import type { OrderFormat } from '../../verify/order-fields.js';
 import type { SignedOrder } from '../../verify/orders.js';
-import type { People, Person } from '../../verify/people.js';
-import type { PersonRole } from '../../verify/person-orders.js';
+import type { People, Person } from '../../verify/members/people.js';
+import type { PersonRole } from '../../verify/members/person-orders.js';
 import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 
 /**
  * What restricts takes effect at once, with one signature. What permits something or changes rules, and the routine of operators, need

@@ -1,8 +1,8 @@
 import { orderFormat, text, type Field } from '../../verify/order-fields.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports, isSubscriber } from '../reports.js';
-import { readMonth } from '../testimony-values.js';
+import { bearsOnReports, isSubscriber } from '../subscribers/reports.js';
+import { readMonth } from '../commands/values.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -1,9 +1,9 @@
 import { orderFormat, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, strictest } from '../../register/kinds.js';
-import { tellOfEntry } from '../entry-notices.js';
+import { tellOfEntry } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
-import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../register.js';
+import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 /** What is imported together stands in one order: all of it, or nothing. */

@@ -1,7 +1,7 @@
 import { orderFormat, uint } from '../../verify/order-fields.js';
 import { beginDoubts } from '../doubts.js';
 import { newerVersion } from '../errors.js';
-import { viewOf } from '../members.js';
+import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { SUPPORTED_VERSION, type State } from '../state.js';
 import { orderKind } from './kind.js';

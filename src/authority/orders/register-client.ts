@@ -7,9 +7,9 @@ import type { Device } from '../model.js';
 import { encodeAuditPolicy } from '../policy.js';
 import { holdIfUnconfirmed } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
-import { stopIfInterrupted } from '../service.js';
+import { stopIfInterrupted } from '../subscribers/interruptions.js';
 import { MAX_DEVICES } from '../state.js';
-import { welcome } from '../subscribers.js';
+import { welcome } from '../subscribers/subscribers.js';
 import { auditPolicy, details } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -1,5 +1,5 @@
-import { personOrders } from '../../verify/person-orders.js';
-import { orderPeople } from '../people.js';
+import { personOrders } from '../../verify/members/person-orders.js';
+import { orderPeople } from '../members/people.js';
 import { refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';

@@ -1,15 +1,15 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, orNull } from '../../verify/order-fields.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
-import { decodeUnits } from '../../verify/units.js';
+import { decodeUnits } from '../../verify/moment/units.js';
 import { accept, refuse } from '../refusals.js';
-import { standingOf } from '../standing.js';
+import { standingOf } from '../audits/standing.js';
 import { details, device } from './fields.js';
 import { orderKind } from './kind.js';
 
 /**
  * Replaces the certificates of the device's time-stamping units. They name the TSA, so that they are kept as a detached
- * body, and the state holds only the salted hash of the list (src/verify/units.ts).
+ * body, and the state holds only the salted hash of the list (src/verify/moment/units.ts).
  */
 export const registerUnits = orderKind(
   orderFormat('registerUnits', {

@@ -1,8 +1,8 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
-import { tell } from '../outbox.js';
+import { tell } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import { stopIfInterrupted } from '../service.js';
-import { restricted, restrictionFields } from '../standing.js';
+import { stopIfInterrupted } from '../subscribers/interruptions.js';
+import { restricted, restrictionFields } from '../audits/standing.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 

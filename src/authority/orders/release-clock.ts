@@ -1,5 +1,5 @@
 import { oneOf, orderFormat, reason } from '../../verify/order-fields.js';
-import { memberInForce } from '../members.js';
+import { memberInForce } from '../members/members.js';
 import { clockReleases } from '../model.js';
 import { accept, refuse } from '../refusals.js';
 import { node } from './fields.js';

@@ -1,6 +1,6 @@
 import { asText } from '../../base/cbor-reader.js';
 import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
-import { MAX_PEOPLE, type People } from '../../verify/people.js';
+import { MAX_PEOPLE, type People } from '../../verify/members/people.js';
 import { tellOfRelease } from '../concerns/notices.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';

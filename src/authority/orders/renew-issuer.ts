@@ -1,10 +1,10 @@
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { bytes, orderFormat } from '../../verify/order-fields.js';
-import { personWith } from '../../verify/people.js';
-import { issuerWith, memberInForce } from '../members.js';
+import { personWith } from '../../verify/members/people.js';
+import { issuerWith, memberInForce } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
-import { isSpent, keyDigest, refusalOfKey, spendKey } from '../spent-keys.js';
+import { isSpent, keyDigest, refusalOfKey, spendKey } from '../members/revoked-keys.js';
 import type { State } from '../state.js';
 import { node } from './fields.js';
 import { orderKind } from './kind.js';

@@ -1,5 +1,5 @@
-import { membershipOrders } from '../../verify/membership-orders.js';
-import { keysOfMember, orderMembership } from '../membership-order.js';
+import { membershipOrders } from '../../verify/members/membership-orders.js';
+import { keysOfMember, orderMembership } from '../members/membership-order.js';
 import { orderKind } from './kind.js';
 
 export const replaceNode = orderKind(membershipOrders.replaceNode, {

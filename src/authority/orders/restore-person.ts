@@ -1,5 +1,5 @@
-import { personOrders } from '../../verify/person-orders.js';
-import { orderPeople } from '../people.js';
+import { personOrders } from '../../verify/members/person-orders.js';
+import { orderPeople } from '../members/people.js';
 import { orderKind } from './kind.js';
 
 export const restorePerson = orderKind(personOrders.restorePerson, {

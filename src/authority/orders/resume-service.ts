@@ -1,7 +1,7 @@
 import { orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { tell } from '../outbox.js';
+import { tell } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import { end, narrowed, subscribersIn, withdraw } from '../service.js';
+import { end, narrowed, subscribersIn, withdraw } from '../subscribers/interruptions.js';
 import { orderKind } from './kind.js';
 
 /** Ends an interruption, or calls off one that has not begun. */

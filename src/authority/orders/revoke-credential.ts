@@ -2,10 +2,10 @@ import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { TaiNs } from '../../time/types.js';
 import { optional, orderFormat, reason, spki } from '../../verify/order-fields.js';
-import { judgeCredential, refuseElsewhere } from '../credentials.js';
+import { judgeCredential, refuseElsewhere } from '../audits/device-keys.js';
 import { noteDoubts } from '../doubts.js';
-import { tell } from '../outbox.js';
-import type { Turn } from '../turn.js';
+import { tell } from '../subscribers/outbox.js';
+import type { Turn } from '../apply-context.js';
 import { device, instant } from './fields.js';
 import { orderKind } from './kind.js';
 

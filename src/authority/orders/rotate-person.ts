@@ -1,5 +1,5 @@
-import { personOrders, personRoles } from '../../verify/person-orders.js';
-import { orderPeople } from '../people.js';
+import { personOrders, personRoles } from '../../verify/members/person-orders.js';
+import { orderPeople } from '../members/people.js';
 import { orderKind } from './kind.js';
 
 /** Everybody may replace their own key; `changePeople` says who else. */

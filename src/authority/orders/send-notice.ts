@@ -1,9 +1,9 @@
 import { orderFormat, oneOf, orNull, text, type Field, type OrderOf } from '../../verify/order-fields.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { currentMembership } from '../members.js';
-import { tell } from '../outbox.js';
+import { currentMembership } from '../members/members.js';
+import { tell } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 

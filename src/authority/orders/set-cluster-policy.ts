@@ -1,5 +1,5 @@
 import { orderFormat, uint, type Field } from '../../verify/order-fields.js';
-import { canApprove } from '../approvals.js';
+import { canApprove } from '../approval/approvals.js';
 import {
   changePolicy,
   encodeChange,
@@ -10,7 +10,7 @@ import {
   type PolicyChange,
 } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { tellNewPolicy } from '../terms.js';
+import { tellNewPolicy } from '../subscribers/terms.js';
 import { orderKind } from './kind.js';
 
 const change: Field<PolicyChange> = {
@@ -31,7 +31,7 @@ export const setClusterPolicy = orderKind(
     needs: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
     approval: 'permits',
     record: 'clusterPolicy',
-    // It holds the whole policy: auditors apply the change to the one before (src/auditor/orders-in-log.ts).
+    // It holds the whole policy: auditors apply the change to the one before (src/auditor/checks/orders.ts).
     repeats: () => ({}),
     obey: (turn, order, { record }) => {
       const { state, genesis } = turn;

@@ -1,9 +1,9 @@
 import { orderFormat } from '../../verify/order-fields.js';
-import { changeDevice } from '../clients.js';
+import { changeDevice } from '../audits/sessions.js';
 import { encodeAuditPolicy } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
 import { policyFor } from '../state.js';
-import { tellNewTerms } from '../terms.js';
+import { tellNewTerms } from '../subscribers/terms.js';
 import { auditPolicy, device } from './fields.js';
 import { orderKind } from './kind.js';
 

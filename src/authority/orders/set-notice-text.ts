@@ -1,8 +1,8 @@
 import { oneOf, orderFormat, orNull } from '../../verify/order-fields.js';
-import { noticeKinds, versionOfNotice } from '../notice-kinds.js';
-import { textKey } from '../outbox.js';
+import { noticeKinds, versionOfNotice } from '../subscribers/notice-kinds.js';
+import { textKey } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import { languages } from '../subscriber-details.js';
+import { languages } from '../subscribers/details.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 

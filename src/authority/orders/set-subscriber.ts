@@ -1,9 +1,9 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, orNull, text, uint } from '../../verify/order-fields.js';
-import { keepNames, noRoomForNames } from '../names.js';
+import { keepNames, noRoomForNames } from '../subscribers/names.js';
 import { accept, refuse } from '../refusals.js';
-import { contactFault, decodeDetails, type SubscriberDetails } from '../subscriber-details.js';
-import { MAX_SUBSCRIBERS, farewell, subscriberIn } from '../subscribers.js';
+import { contactFault, decodeDetails, type SubscriberDetails } from '../subscribers/details.js';
+import { MAX_SUBSCRIBERS, farewell, subscriberIn } from '../subscribers/subscribers.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 

@@ -1,16 +1,16 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { orderFormat, reason } from '../../verify/order-fields.js';
-import { voidForStop } from '../audits.js';
-import type { Happened } from '../commands.js';
-import { tell } from '../outbox.js';
+import { voidForStop } from '../audits/apply.js';
+import type { Happened } from '../commands/commands.js';
+import { tell } from '../subscribers/outbox.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { isOrderedStop } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports } from '../reports.js';
-import { openIncident } from '../register.js';
-import { restricted, restrictionFields } from '../standing.js';
+import { bearsOnReports } from '../subscribers/reports.js';
+import { openIncident } from '../entries/register.js';
+import { restricted, restrictionFields } from '../audits/standing.js';
 import type { DeviceState } from '../state.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 import { device } from './fields.js';
 import { orderKind, type Given } from './kind.js';
 

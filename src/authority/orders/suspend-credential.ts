@@ -1,5 +1,5 @@
 import { orderFormat, reason, spki } from '../../verify/order-fields.js';
-import { judgeCredential } from '../credentials.js';
+import { judgeCredential } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 

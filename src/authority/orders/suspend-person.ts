@@ -1,6 +1,6 @@
-import { personOrders, personRoles } from '../../verify/person-orders.js';
-import { isGraveSuspension } from '../approvals.js';
-import { orderPeople } from '../people.js';
+import { personOrders, personRoles } from '../../verify/members/person-orders.js';
+import { isGraveSuspension } from '../approval/approvals.js';
+import { orderPeople } from '../members/people.js';
 import { orderKind } from './kind.js';
 
 /** Everybody may suspend themselves; `changePeople` says who else. */

@@ -1,10 +1,10 @@
 import { orNull, orderFormat, reason } from '../../verify/order-fields.js';
-import { everybody } from '../entry-notices.js';
-import { openIncident } from '../register.js';
+import { everybody } from '../subscribers/entry-notices.js';
+import { openIncident } from '../entries/register.js';
 import { noticePeriods } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { begin, faultOfScope, narrowed, plan, subscribersIn } from '../service.js';
-import { tell } from '../outbox.js';
+import { begin, faultOfScope, narrowed, plan, subscribersIn } from '../subscribers/interruptions.js';
+import { tell } from '../subscribers/outbox.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 

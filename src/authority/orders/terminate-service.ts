@@ -1,8 +1,8 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
-import { tell } from '../outbox.js';
+import { tell } from '../subscribers/outbox.js';
 import { noticePeriods } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { faultOfScope, narrowed, plan, subscribersIn } from '../service.js';
+import { faultOfScope, narrowed, plan, subscribersIn } from '../subscribers/interruptions.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 

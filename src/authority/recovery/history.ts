@@ -4,8 +4,8 @@ import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { MAX_MEMBERSHIP_VERSION } from '../../verify/membership.js';
-import { decodeRecoveryOrder, orderedAt } from '../../verify/recovery.js';
+import { MAX_MEMBERSHIP_VERSION } from '../../verify/members/membership.js';
+import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
 import { leafOrNull } from '../image-reading.js';
 import type { State } from '../state.js';
 

@@ -7,13 +7,13 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { voidForStop } from '../audits.js';
+import { voidForStop } from '../audits/apply.js';
 import type { Stop } from '../model.js';
 import type { RecordFields } from '../records.js';
-import { stopIfInterrupted } from '../service.js';
-import { restricted, restrictionFields } from '../standing.js';
+import { stopIfInterrupted } from '../subscribers/interruptions.js';
+import { restricted, restrictionFields } from '../audits/standing.js';
 import type { DeviceState } from '../state.js';
-import type { Turn } from '../turn.js';
+import type { Turn } from '../apply-context.js';
 import type { Recovery } from './history.js';
 
 /** The reason of the stop that stands for a hold. It is on record, so it is never reworded. */

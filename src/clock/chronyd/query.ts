@@ -9,7 +9,7 @@ import {
   type ChronydRequest,
   type ChronydSource,
   type ChronydTracking,
-} from '../core/chronyd-packets.js';
+} from '../core/packets/chronyd-packets.js';
 import { readMono } from '../monotonic.js';
 import type { MonoNs } from '../../time/types.js';
 

@@ -2,7 +2,7 @@
  * The whole clock without its sockets: inputs in, effects out. The worker feeds it real exchanges; the tests and the simulator
  * of whole nodes feed it simulated ones. The same inputs give the same outputs.
  *
- * ./questions.ts decides which source to ask next, ./answers.ts what a response means, ./peers.ts compares the clock with those
+ * ./sources/questions.ts decides which source to ask next, ./sources/answers.ts what a response means, ./peers.ts compares the clock with those
  * of the other nodes, and ./timekeeper.ts decides whether time is served. This file joins them, and adds leap seconds and
  * operators' releases.
  *
@@ -11,21 +11,21 @@
 
 import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
-import { Answers } from './answers.js';
+import { Answers } from './sources/answers.js';
 import { LEASE_NS } from './high-water.js';
 import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, Moment } from './inputs.js';
-import { LeapKeeper, type PossibleLeap } from './leap-keeper.js';
-import { withEarlier, type LeapKnowledge } from './leap-policy.js';
+import { LeapKeeper, type PossibleLeap } from './leap/leap-keeper.js';
+import { withEarlier, type LeapKnowledge } from './leap/leap-policy.js';
 import type { MachineLimits } from './machine.js';
 import type { ClockMemory } from './memory.js';
 import { ownStamp, ownStanding, ownView, type Standing } from './own-view.js';
-import type { PeerStamp } from './peer-packet.js';
+import type { PeerStamp } from './packets/peer-packet.js';
 import { PeerWatch, type PeerStatus, type RoundOutcome } from './peers.js';
 import { tuning } from './profile.js';
-import { Questions } from './questions.js';
+import { Questions } from './sources/questions.js';
 import type { Published } from './reading.js';
-import type { SourceStatus } from './source.js';
-import { SourceSet } from './source-set.js';
+import type { SourceStatus } from './sources/source.js';
+import { SourceSet } from './sources/source-set.js';
 import { Timekeeper } from './timekeeper.js';
 import type { Tracker } from './tracker.js';
 

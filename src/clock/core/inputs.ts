@@ -2,12 +2,12 @@
 
 import type { MonoNs } from '../../time/types.js';
 import type { ClockEvent, TroubleCode } from './events.js';
-import type { HostReport } from './host-report.js';
+import type { HostReport } from './host/host-report.js';
 import type { PeerExchange } from './peer-relation.js';
 import type { PeersConfig } from './peers.js';
-import type { LeapKnowledge } from './leap-policy.js';
+import type { LeapKnowledge } from './leap/leap-policy.js';
 import type { ClockProfile } from './profile.js';
-import type { SourceConfig } from './source.js';
+import type { SourceConfig } from './sources/source.js';
 import type { Exchange } from './verdict.js';
 
 export interface DisciplineConfig {

@@ -7,8 +7,8 @@
  */
 
 import type { BackOff, Budget } from './budget.js';
-import type { LeapDoubt } from './leap-keeper.js';
-import { isFirstOfMonth, type OperatorLeap } from './leap-policy.js';
+import type { LeapDoubt } from './leap/leap-keeper.js';
+import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
 import { leapDoubtReasons, operatorVotes } from '../../time/leap-votes.js';
 
 export interface SourceMemory {

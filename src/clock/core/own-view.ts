@@ -3,7 +3,7 @@
 import { taiNs, type MonoNs } from '../../time/types.js';
 import { boundAt, type Bound } from './bound.js';
 import type { Machine } from './machine.js';
-import { NOTHING_KNOWN, type PeerStamp } from './peer-packet.js';
+import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';
 import { isServing, type NodeView, type PeerExchange, type Range } from './peer-relation.js';
 
 /** What a response contains beside its time stamps. */

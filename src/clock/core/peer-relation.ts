@@ -10,7 +10,7 @@
 
 import type { ClockState, MonoNs } from '../../time/types.js';
 import { scaleDown, scaleUp } from './bound.js';
-import { NOTHING_KNOWN, type PeerStamp } from './peer-packet.js';
+import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';
 import { tuning } from './profile.js';
 
 /** A quantity in [lo, hi], nanoseconds. */

@@ -11,7 +11,7 @@
 
 import { taiFromPosixNs, type LeapTable } from '../../time/leap-table.js';
 import { monoNs, type MonoNs } from '../../time/types.js';
-import { nsFromLog2, nsFromShort, type DecodedNtp } from './ntp-packet.js';
+import { nsFromLog2, nsFromShort, type DecodedNtp } from './packets/ntp-packet.js';
 import { tuning } from './profile.js';
 import type { Exchange, ExchangeTimes } from './verdict.js';
 

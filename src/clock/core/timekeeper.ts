@@ -11,7 +11,7 @@ import { Corrections } from './corrections.js';
 import type { EventTime } from './events.js';
 import { HighWater } from './high-water.js';
 import type { DisciplineConfig, Moment } from './inputs.js';
-import { isFirmRate } from './leap-policy.js';
+import { isFirmRate } from './leap/leap-policy.js';
 import {
   machineStep,
   type DisruptionReason,

@@ -15,9 +15,9 @@ import {
   refidText,
   type DecodedNtp,
   type NtpPacket,
-} from './ntp-packet.js';
+} from './packets/ntp-packet.js';
 import { tuning, type ClockProfile } from './profile.js';
-import { followsNothing, isSmeared } from './refid-marks.js';
+import { followsNothing, isSmeared } from './packets/refid-marks.js';
 
 /** All tests, in the order in which the first failure is named. */
 export const packetTests = [

@@ -17,7 +17,7 @@ import {
   decodeKeResponse,
   encodeKeRequest,
   keMessageComplete,
-} from '../core/nts-records.js';
+} from '../core/packets/nts-records.js';
 import { SIV_KEY_BYTES } from './aead.js';
 import type { NtsKeys } from './session.js';
 

@@ -8,7 +8,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { decodeNtp, refidText } from '../core/ntp-packet.js';
+import { decodeNtp, refidText } from '../core/packets/ntp-packet.js';
 import {
   NONCE_BYTES,
   UNIQUE_IDENTIFIER_BYTES,
@@ -18,8 +18,8 @@ import {
   placeholdersFor,
   questionBody,
   sealedAnswer,
-} from '../core/nts-fields.js';
-import { MAX_COOKIES } from '../core/nts-records.js';
+} from '../core/packets/nts-fields.js';
+import { MAX_COOKIES } from '../core/packets/nts-records.js';
 import type { Protect, ProtectedQuestion } from '../protection.js';
 import { open, seal } from './aead.js';
 

@@ -9,7 +9,7 @@ import type { RecordType } from '../../authority/records.js';
 import type { RecordFilter } from '../../history/subject.js';
 import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../time/types.js';
-import { recordOf } from '../../verify/audit-records.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 
 export interface Question {
   readonly filter: RecordFilter & { readonly type?: RecordType };

@@ -1,7 +1,7 @@
 /** What the log says of the clocks over a period: sums from the node, and the comparisons themselves once they are few. */
 
-import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-history.js';
-import { firstAt } from '../../auditor/receipt-from-log.js';
+import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-charts/history.js';
+import { firstAt } from '../../auditor/evidence/receipt.js';
 import type { Connection } from '../../operator/connection.js';
 import { LogReader } from '../../operator/log-reader.js';
 import type { Given } from '../route.js';

@@ -1,15 +1,15 @@
 /** The evidence of a moment, fetched and judged like `taactl cert get --at`. */
 
-import { clusterSource, evidenceOfMoment } from '../../auditor/evidence-source.js';
+import { clusterSource, evidenceOfMoment } from '../../auditor/evidence/source.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { readInstant } from '../../files/written-instant.js';
 import type { Connection } from '../../operator/connection.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import { labelOf, typedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
 import { describeMoment } from '../../verify/answer/words.js';
-import { trustOfGenesis, type VerifiedBundle } from '../../verify/certificate-bundle.js';
+import { trustOfGenesis, type VerifiedBundle } from '../../verify/certificate/bundle.js';
 import { verifyGenesis } from '../../verify/genesis.js';
-import { judgeMoment } from '../../verify/moment.js';
+import { judgeMoment } from '../../verify/moment/index.js';
 import { answering, Refusal, serving, type Given, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from './devices.js';

@@ -1,6 +1,6 @@
 /** The Log page: records by what they are about, and what proves one. A subscriber's person gets those of their own devices. */
 
-import { proveLeaf } from '../../auditor/leaf-proof.js';
+import { proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { viewRecord, type RecordJson } from '../../auditor/record-view.js';
 import { recordCatalogue } from '../../authority/records.js';
 import { toBase64 } from '../../base/base64.js';

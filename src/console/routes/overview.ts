@@ -1,6 +1,6 @@
 /** The page Overview. */
 
-import { clockFactsOf } from '../../auditor/clock-history.js';
+import { clockFactsOf } from '../../auditor/clock-charts/history.js';
 import type { Connection } from '../../operator/connection.js';
 import { listDoubts } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';

@@ -4,7 +4,7 @@ import { hexOf } from '../../base/bytes.js';
 import type { CborValue } from '../../base/cbor.js';
 import { asText, isMap } from '../../base/cbor-reader.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { integerOf } from '../../verify/audit-records.js';
+import { integerOf } from '../../verify/log/audit-records.js';
 import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
 
 /** Since when a delayed stop certainly was in force; null if it was recorded at once, or nobody knows. */

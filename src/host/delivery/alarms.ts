@@ -1,7 +1,7 @@
 /** Tells the operator why notices wait: in the journal when a cause first appears, and in `taactl status` for as long as it lasts. */
 
-import type { Contact } from '../../authority/subscriber-details.js';
-import type { NoticeSent } from '../../authority/testimony.js';
+import type { Contact } from '../../authority/subscribers/details.js';
+import type { NoticeSent } from '../../authority/commands/node-commands.js';
 import type { Notifier } from '../../node/environment.js';
 import type { Failure } from './transport.js';
 

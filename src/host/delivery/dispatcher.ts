@@ -4,12 +4,12 @@
  * after pauses that grow to an hour, for as long as the notice is owed, unless the recipient itself is refused permanently.
  */
 
-import type { Contact, SubscriberDetails } from '../../authority/subscriber-details.js';
-import type { Mailbox } from '../../authority/subscribers.js';
-import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/testimony.js';
+import type { Contact, SubscriberDetails } from '../../authority/subscribers/details.js';
+import type { Mailbox } from '../../authority/subscribers/subscribers.js';
+import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
 import type { Notifier } from '../../node/environment.js';
-import type { Letter } from '../../node/letters.js';
+import type { Letter } from '../../node/sessions/notice-renderer.js';
 import { DeliveryAlarms, type Waiting } from './alarms.js';
 import type { Attachment, Attempt, Failure, Transport } from './transport.js';
 

@@ -1,13 +1,13 @@
 /** The delivery of notices on a running node: connects the dispatcher to the node, and to the transports that the configuration names. */
 
-import { noticeTime } from '../../authority/outbox.js';
+import { noticeTime } from '../../authority/subscribers/outbox.js';
 import type { Authority } from '../../authority/api.js';
 import type { Notifier } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
-import type { MailTestResult } from '../../rpc/doors.js';
+import type { MailTestResult } from '../../rpc/backend.js';
 import { formatUtcOf } from '../../time/utc-label.js';
-import { noticeConfigWarnings, type NoticeConfig } from '../notice-config.js';
-import { ReportMail } from '../report-mail.js';
+import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
+import { ReportMail } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
 import { SmtpTransport } from './smtp.js';

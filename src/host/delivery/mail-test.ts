@@ -1,9 +1,9 @@
 /** `taactl notice test`: this node sends one real message, because servers reject a sender or a quota only after its content. */
 
 import { randomUUID } from 'node:crypto';
-import type { MailTestResult } from '../../rpc/doors.js';
+import type { MailTestResult } from '../../rpc/backend.js';
 import { addressText } from '../../wire/host-port.js';
-import { senderAddress, type SmtpConfig } from '../notice-config.js';
+import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
 import { classifySmtpError, statusCodes } from './smtp-errors.js';
 

@@ -4,8 +4,8 @@ import { rootCertificates } from 'node:tls';
 import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
 import { certificatesOf, insteadOf } from '../../pki/foreign-files.js';
 import { encodePem } from '../../pki/pem.js';
-import { ConfigError } from '../config-section.js';
-import type { NoticeConfig } from '../notice-config.js';
+import { ConfigError } from '../config/section.js';
+import type { NoticeConfig } from '../config/notices.js';
 import { errorText } from './network-errors.js';
 
 /** For `taad --check-config`. A node starts even if one of these files is unusable: it must audit although it cannot send mail. */

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
 import type * as Nodemailer from 'nodemailer';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
-import { senderAddress, type OAuth2Config, type SmtpConfig } from '../notice-config.js';
+import { senderAddress, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { Variables } from './proxy.js';
 import { readAccount, readClientSecret, trustedRoots } from './secrets.js';

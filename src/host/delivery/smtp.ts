@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { withoutFiles } from '../../notices/index.js';
-import type { SmtpConfig } from '../notice-config.js';
+import type { SmtpConfig } from '../config/notices.js';
 import { SmtpClient, type Mail } from './smtp-client.js';
 import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';
 import type { Attachment, Attempt, Envelope, Transport } from './transport.js';

@@ -7,9 +7,9 @@ import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
 import { DAY } from '../../compliance/core/finding.js';
 import type { Notifier } from '../../node/environment.js';
-import type { Compliance, DueEntry } from '../compliance-watch.js';
-import { operatorMessage } from '../failure.js';
-import type { NoticeConfig, SmtpConfig } from '../notice-config.js';
+import type { Compliance, DueEntry } from '../monitors/compliance.js';
+import { operatorMessage } from '../process/failure.js';
+import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
 
 const WEEK = 7 * DAY;

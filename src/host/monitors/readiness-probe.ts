@@ -1,8 +1,8 @@
 /** Asks a running node for `/readyz` at the address in its configuration, so that a probe need not repeat `listen.metrics`. */
 
 import { addressText } from '../../wire/host-port.js';
-import { ConfigError } from '../config-section.js';
-import { readConfig } from '../config.js';
+import { ConfigError } from '../config/section.js';
+import { readConfig } from '../config/index.js';
 import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';
 

@@ -2,12 +2,12 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Safeguards } from '../../authority/node-report.js';
+import type { Safeguards } from '../../authority/members/node-report.js';
 import { isLoopback } from '../../compliance/core/addresses.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { weaknessOf } from '../../pki/passphrase.js';
-import type { NodeConfig } from '../config.js';
-import { sendsCredentialsInClear, type SmtpConfig } from '../notice-config.js';
+import type { NodeConfig } from '../config/index.js';
+import { sendsCredentialsInClear, type SmtpConfig } from '../config/notices.js';
 
 /** Symbolic links are followed: what counts is the volume on which the secret lies. */
 export function passphraseProtection({

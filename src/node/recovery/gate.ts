@@ -6,10 +6,10 @@
 import type { Ledger } from '../../audit/ledger.js';
 import type { Authority } from '../../authority/api.js';
 import { HOLD_REASON } from '../../authority/recovery/hold.js';
-import { recordOf } from '../../verify/audit-records.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 import type { Refusal, StopOrderMessage, StopReport } from '../../wire/messages.js';
-import type { CaughtUp } from '../caught-up.js';
-import { CATCHING_UP } from '../condition.js';
+import type { CaughtUp } from '../health/caught-up.js';
+import { CATCHING_UP } from '../health/condition.js';
 import type { Holds } from './holds.js';
 import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';

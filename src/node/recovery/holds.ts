@@ -12,8 +12,8 @@ import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { LeafIndex } from '../../audit/types.js';
 import type { Authority } from '../../authority/api.js';
 import type { Device } from '../../authority/model.js';
-import { recordOf } from '../../verify/audit-records.js';
-import type { CommandResult } from '../proposals.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import type { CommandResult } from '../proposing/proposals.js';
 
 /** The answer to an approval that apply would still accept before version 7. */
 export const ENDED_BY_RECOVERY: CommandResult = {

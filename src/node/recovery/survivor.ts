@@ -1,7 +1,7 @@
 /** The survivor of a recovery publishes checkpoints alone, but a receipt verifies only with the time-stamp of a second node. */
 
 import type { Authority } from '../../authority/api.js';
-import { possibleMeasurers } from '../../verify/checkpoint.js';
+import { possibleMeasurers } from '../../verify/log/checkpoint.js';
 import type { Refusal } from '../../wire/messages.js';
 
 const ALONE: Refusal = {

@@ -19,7 +19,7 @@ import { reaches } from './log.js';
 import type { PreVote, PreVoteReply, Vote, VoteReply } from './messages.js';
 import { becomeLeader } from './leader.js';
 import { unanimousResult, voteResult, type VoteResult } from './quorum.js';
-import { quorumHeardAt } from './rounds.js';
+import { quorumHeardAt } from './reads/rounds.js';
 import {
   becomeFollower,
   clearVotes,

@@ -13,7 +13,7 @@ import { advanceApplied, commitTo } from './commit.js';
 import { compactIfDue } from './compaction.js';
 import { becomeCandidate, canCampaign } from './election.js';
 import type { Append, CommitNotice, Heartbeat, SnapshotNeeded, TailLost, TimeoutNow } from './messages.js';
-import { askAgain } from './read-index.js';
+import { askAgain } from './reads/read-index.js';
 import { appendToLog, noteLeader, persistEntries, send, truncateLog, type CoreState } from './state.js';
 
 export function onAppend(state: CoreState, from: NodeId, append: Append): void {

@@ -25,11 +25,11 @@ import type { Effect, PersistSeq } from './effects.js';
 import { RaftLog, type LogOutline, type LogPosition } from './log.js';
 import type { Append, Message } from './messages.js';
 import { Prng } from './prng.js';
-import { MembershipLog } from './membership-log.js';
-import type { Members } from './members.js';
+import { MembershipLog } from './membership/membership-log.js';
+import type { Members } from './membership/members.js';
 import type { Pace } from './pace.js';
 import type { Progress } from './progress.js';
-import { Reads } from './reads.js';
+import { Reads } from './reads/reads.js';
 import { Requests } from './requests.js';
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';

@@ -35,8 +35,8 @@ import {
 import { leaderPersisted, leaderTick, onAppendOk, onAppendReject, onHeartbeatReply } from './leader.js';
 import type { Message } from './messages.js';
 import { onForwardReply, onPropose } from './proposals.js';
-import { onRead, onReadReply, onReadRequest, readLeadershipMoved } from './read-index.js';
-import { changeMembership, settleChange } from './reconfigure.js';
+import { onRead, onReadReply, onReadRequest, readLeadershipMoved } from './reads/read-index.js';
+import { changeMembership, settleChange } from './membership/reconfigure.js';
 import { entriesReadForPeer } from './replication.js';
 import { adoptTerm, becomeFollower, resetElectionTimer, send, type CoreState, type Role } from './state.js';
 import { settleTransfer, startTransfer } from './transfer.js';

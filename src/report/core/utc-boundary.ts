@@ -1,4 +1,4 @@
-import { integerOf } from '../../verify/audit-records.js';
+import { integerOf } from '../../verify/log/audit-records.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { isMap } from '../../base/cbor-reader.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';

@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/bytes.js';
 import type { DeliveryResult } from '../../history/deliveries.js';
 import type { ListNoticesResponse } from '../../wire/gen/taa/v1/ListNoticesResponse.js';
-import type { NodeDoors } from '../doors.js';
+import type { NodeDoors } from '../backend.js';
 
 /** Keeps the response small for a subscriber whose only address has been wrong for years. */
 const MAX_UNDELIVERED = 1_000;

@@ -1,7 +1,7 @@
 /** The client's state machine from outside: events (in), effects (out), and ports (what it may read or compute meanwhile). */
 
 import type { DurNs, TaiNs } from '../../time/types.js';
-import type { ClockConfirmation } from '../../verify/confirmation.js';
+import type { ClockConfirmation } from '../../verify/certificate/confirmation.js';
 import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../wire/messages.js';
 import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
 

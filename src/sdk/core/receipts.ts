@@ -7,10 +7,10 @@
 import { equalBytes } from '../../base/bytes.js';
 import { isMap } from '../../base/cbor-reader.js';
 import { decode } from '../../base/cbor.js';
-import { verifyCertificateBundle } from '../../verify/certificate-bundle.js';
-import type { BundleTrust, VerifiedBundle } from '../../verify/certificate-bundle.js';
+import { verifyCertificateBundle } from '../../verify/certificate/bundle.js';
+import type { BundleTrust, VerifiedBundle } from '../../verify/certificate/bundle.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { TimeAuditStatement } from '../../verify/statement.js';
+import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';
 
 type AuditNumber = Pick<ReceiptClaim, 'device' | 'sequence'>;

@@ -20,8 +20,8 @@
  */
 
 import { crc32 } from 'node:zlib';
-import type { Operation } from '../kv.js';
-import { readUint53, writeUint53 } from '../log-block.js';
+import type { Operation } from '../engines/kv.js';
+import { readUint53, writeUint53 } from '../raft-log/block.js';
 
 /** What a disk writes whole or not at all. No frame shares one with another. */
 export const SECTOR = 512;

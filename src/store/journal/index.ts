@@ -1,6 +1,6 @@
 /** The position of the newest value of each key. In memory, sorted by key, built when the journal is opened. */
 
-import type { IterateOptions, KeyRange } from '../kv.js';
+import type { IterateOptions, KeyRange } from '../engines/kv.js';
 import { keyOf, type Change, type Key } from './format.js';
 
 /** Never changed, so that a list of them is a consistent view of one moment. */

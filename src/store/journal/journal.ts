@@ -20,7 +20,7 @@ import { access, mkdir, readdir, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { StoreError } from '../errors.js';
-import type { Engine, IterateOptions, KeyRange, Loss, OpenOptions, Operation, Visit } from '../kv.js';
+import type { Engine, IterateOptions, KeyRange, Loss, OpenOptions, Operation, Visit } from '../engines/kv.js';
 import { JournalFile } from './file.js';
 import {
   bytesOf,

@@ -2,7 +2,7 @@
 
 import type { LeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
-import type { MomentParts } from '../moment.js';
+import type { MomentParts } from '../moment/index.js';
 import type { Findings } from './findings.js';
 
 export type Answer =

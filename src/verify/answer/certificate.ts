@@ -1,9 +1,9 @@
 /** Answers whether one verified certificate can still be relied on. */
 
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { BundleTrust, VerifiedBundle } from '../certificate-bundle.js';
+import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
-import { signedAtOf } from '../moment-evidence.js';
+import { signedAtOf } from '../moment/evidence.js';
 import { conclude, type Judged } from './answer.js';
 import { findingsOfCertificate, newestDoubts, type OtherDeviceRefusal } from './findings.js';
 import { leapTableOf } from './leap-seconds.js';

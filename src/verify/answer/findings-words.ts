@@ -3,9 +3,9 @@
 import type { LeapTable } from '../../time/leap-table.js';
 import { taiNs } from '../../time/types.js';
 import { isWithdrawn, type Doubt } from '../doubts/doubt.js';
-import { countsRestrictions } from '../moment-facts.js';
-import type { JudgedMoment } from '../moment.js';
-import { STOPS_SETTLE_AFTER } from '../restriction.js';
+import { countsRestrictions } from '../moment/facts.js';
+import type { JudgedMoment } from '../moment/index.js';
+import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
 import type { Judged, Missing } from './answer.js';
 import { joined, said, wholeSecond, type Line, type Said } from './text.js';
 

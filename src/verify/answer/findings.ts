@@ -3,8 +3,8 @@
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TaiNs } from '../../time/types.js';
-import type { BundleTrust } from '../certificate-bundle.js';
-import type { TimeAuditStatement } from '../statement.js';
+import type { BundleTrust } from '../certificate/bundle.js';
+import type { TimeAuditStatement } from '../certificate/statement.js';
 import { isSameDoubt } from '../doubts/causes.js';
 import { doubtsAbout, isWithdrawn, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';

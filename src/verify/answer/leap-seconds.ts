@@ -13,7 +13,7 @@ import {
 } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 import { daysFromCivil, formatUtc, nextMonthPosix } from '../../time/utc-label.js';
-import type { TimeAuditStatement } from '../statement.js';
+import type { TimeAuditStatement } from '../certificate/statement.js';
 
 /** A moment that was given in UTC. */
 export interface UtcMoment {

@@ -3,10 +3,10 @@
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { taiNs } from '../../time/types.js';
-import type { VerifiedBundle } from '../certificate-bundle.js';
-import { widestLimit } from '../moment-facts.js';
-import type { JudgedMoment, SignerAnswer } from '../moment.js';
-import type { Restriction } from '../restriction.js';
+import type { VerifiedBundle } from '../certificate/bundle.js';
+import { widestLimit } from '../moment/facts.js';
+import type { JudgedMoment, SignerAnswer } from '../moment/index.js';
+import type { Restriction } from '../moment/restriction.js';
 import { clockAnswer, issuingAnswer, signerAnswer, type PartAnswer } from './answer.js';
 import { instant, isolated, length, said, type Line, type Said } from './text.js';
 import { distinguishedName } from './tsa-name.js';

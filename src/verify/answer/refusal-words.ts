@@ -1,7 +1,7 @@
 /** Why evidence does not hold, for a reader who knows nothing of logs. */
 
 import type { GenesisError } from '../genesis.js';
-import type { MomentRefusal, QuestionRefusal } from '../moment.js';
+import type { MomentRefusal, QuestionRefusal } from '../moment/index.js';
 import { joined, said, type Said } from './text.js';
 
 export type RefusalCode =

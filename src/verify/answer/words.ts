@@ -1,6 +1,6 @@
 /** The words and the colour of an answer. Terminal, console and verify.html all show these, in English or Japanese. */
 
-import type { JudgedMoment } from '../moment.js';
+import type { JudgedMoment } from '../moment/index.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { taiNs } from '../../time/types.js';
 import type { Findings } from './findings.js';

@@ -7,7 +7,7 @@ import type { CborMap, CborValue } from '../../base/cbor.js';
 import { isMap, orNull, readMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { clamp, NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
-import { integerOf } from '../audit-records.js';
+import { integerOf } from '../log/audit-records.js';
 import { readDoubt, type Amendment, type Doubt, type DoubtPeriod } from './doubt.js';
 import { MAX_DOUBTS } from './lists.js';
 

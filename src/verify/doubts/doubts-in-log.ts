@@ -8,7 +8,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { decodeRecoveryOrder } from '../recovery.js';
+import { decodeRecoveryOrder } from '../members/recovery.js';
 import {
   DOUBTS_VERSION,
   doubtsAfter,

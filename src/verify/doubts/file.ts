@@ -8,19 +8,19 @@ import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-rea
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import { fromReceipt, type BundleRefusalCode, type BundleTrust } from '../certificate-bundle.js';
-import type { CheckpointLines } from '../checkpoint.js';
+import { fromReceipt, type BundleRefusalCode, type BundleTrust } from '../certificate/bundle.js';
+import type { CheckpointLines } from '../log/checkpoint.js';
 import {
   decodeMembershipSteps,
   readSteps,
   stepBody,
   type MembershipStep,
   type RecoveredBoundary,
-} from '../membership-chain.js';
-import { HASH_BYTES, leafHash, verifyInclusion } from '../merkle.js';
-import { MAX_NOTE_BYTES } from '../note.js';
-import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from '../receipt.js';
-import { MAX_PATH_HASHES } from '../tlog-proof.js';
+} from '../members/membership-chain.js';
+import { HASH_BYTES, leafHash, verifyInclusion } from '../log/merkle.js';
+import { MAX_NOTE_BYTES } from '../log/note.js';
+import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { MAX_PATH_HASHES } from '../log/tlog-proof.js';
 import type { Doubt } from './doubt.js';
 import { decodeDoubtList, readDoubtRootRecord, type DoubtRootRecord, type DoubtTree } from './lists.js';
 

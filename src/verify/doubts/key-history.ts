@@ -4,10 +4,10 @@ import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { membershipOrders, type MembershipOrder } from '../membership-orders.js';
+import { membershipOrders, type MembershipOrder } from '../members/membership-orders.js';
 import { decodeOrder } from '../orders.js';
 import { readUnitCertificate } from '../time-stamp-token.js';
-import { decodeUnits } from '../units.js';
+import { decodeUnits } from '../moment/units.js';
 import { instantIn, type KeyUses } from './causes.js';
 
 export interface Issuer {

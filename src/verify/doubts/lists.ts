@@ -9,9 +9,9 @@ import { encode, type CborLimits } from '../../base/cbor.js';
 import { asText, decodeMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { integerOf, recordOf } from '../audit-records.js';
-import { HASH_BYTES, leafHash, nodeHash } from '../merkle.js';
-import type { ProvenLeaf } from '../receipt.js';
+import { integerOf, recordOf } from '../log/audit-records.js';
+import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
+import type { ProvenLeaf } from '../log/receipt.js';
 import { doubtBody, readDoubt, type Doubt } from './doubt.js';
 
 /** Of one cluster, withdrawn ones included. A doubt counts once for each of its devices, which bounds the lists at about 3 MB. */

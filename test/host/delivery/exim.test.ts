@@ -3,7 +3,7 @@
 import test from 'ava';
 import { SmtpClient } from '../../../src/host/delivery/smtp-client.js';
 import { SmtpTransport } from '../../../src/host/delivery/smtp.js';
-import type { SmtpConfig } from '../../../src/host/notice-config.js';
+import type { SmtpConfig } from '../../../src/host/config/notices.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { directoryFor } from '../../directory-for.js';
 import { eximPath, MailServer } from '../mail-server.js';

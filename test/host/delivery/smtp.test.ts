@@ -11,7 +11,7 @@ import type { Variables } from '../../../src/host/delivery/proxy.js';
 import { greetingOf, SmtpClient } from '../../../src/host/delivery/smtp-client.js';
 import { MAX_ATTACHED_BYTES, SmtpTransport } from '../../../src/host/delivery/smtp.js';
 import type { Attachment, Attempt, Envelope } from '../../../src/host/delivery/transport.js';
-import type { SmtpConfig } from '../../../src/host/notice-config.js';
+import type { SmtpConfig } from '../../../src/host/config/notices.js';
 import { directoryFor } from '../../directory-for.js';
 import { readMail, type Mail } from '../read-mail.js';
 import { httpServer, proxyServer, type Answer } from './http-servers.js';

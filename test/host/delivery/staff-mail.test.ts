@@ -1,9 +1,9 @@
 /** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
 
 import test from 'ava';
-import { ComplianceWatch } from '../../../src/host/compliance-watch.js';
-import { rootSection } from '../../../src/host/config-section.js';
-import { readNotices } from '../../../src/host/notice-config.js';
+import { ComplianceWatch } from '../../../src/host/monitors/compliance.js';
+import { rootSection } from '../../../src/host/config/section.js';
+import { readNotices } from '../../../src/host/config/notices.js';
 import { StaffMail } from '../../../src/host/delivery/staff-mail.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { Story } from '../../compliance/story.js';

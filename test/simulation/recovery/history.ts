@@ -3,20 +3,20 @@
  * invariants of consensus hold within it.
  */
 import { birthAuthority } from '../../../src/authority/authority.js';
-import { bornMembership } from '../../../src/node/born-membership.js';
-import { recoveryEntries } from '../../../src/node/recovery-entries.js';
+import { bornMembership } from '../../../src/node/membership/initial.js';
+import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
 import { applicable } from '../../../src/raft/configuration.js';
 import { decodeMembership, incarnationOf } from '../../../src/raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState } from '../../../src/raft/types.js';
 import { durNs, NS_PER_MS, taiNs } from '../../../src/time/types.js';
-import { ed25519Spki, nodesOf } from '../../../src/verify/checkpoint-policy.js';
+import { ed25519Spki, nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
 import {
   encodeRecovery,
   encodeRecoveryOrder,
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
-} from '../../../src/verify/recovery.js';
+} from '../../../src/verify/members/recovery.js';
 import { Host, type Reference } from '../clock.js';
 import type { WorldDescription } from '../description.js';
 import { Faults } from '../faults.js';

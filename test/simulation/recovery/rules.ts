@@ -4,7 +4,7 @@
  */
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { decodeReceipt } from '../../../src/verify/receipt.js';
+import { decodeReceipt } from '../../../src/verify/log/receipt.js';
 import type {
   NoticeMessage,
   OutcomeMessage,

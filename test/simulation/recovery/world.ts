@@ -11,7 +11,7 @@ import { equalBytes } from '../../../src/base/bytes.js';
 import { encode } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { SessionPeer, SignedCommandSubmission } from '../../../src/node/node-api.js';
-import type { CommandResult } from '../../../src/node/proposals.js';
+import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import type { SessionResponse } from '../../../src/wire/messages.js';
 import { Reference } from '../clock.js';
 import type { FaultKind, WorldDescription } from '../description.js';

@@ -1,6 +1,6 @@
 /** What `taactl subscriber show` says of deliveries: what waits and why, and what has never arrived. */
 
-import type { Contact } from '../../../../src/authority/subscriber-details.js';
+import type { Contact } from '../../../../src/authority/subscribers/details.js';
 import { word } from '../../../../src/compliance/core/finding.js';
 import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
 

@@ -3,9 +3,9 @@
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import type { TestMailResponse__Output } from '../../../../src/wire/gen/taa/v1/TestMailResponse.js';
 import type { RpcError } from '../../../../src/wire/rpc-error.js';
-import { exitCodeOf, exitCodes } from '../../outcome.js';
-import type { NodeAnswer } from '../../status.js';
-import { renderTable } from '../../table.js';
+import { exitCodeOf, exitCodes } from '../../cli/outcome.js';
+import type { NodeAnswer } from '../status.js';
+import { renderTable } from '../../cli/output/table.js';
 
 export type MailTestRow = Readonly<TestMailResponse__Output> & {
   readonly node: string;

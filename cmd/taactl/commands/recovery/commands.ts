@@ -1,9 +1,9 @@
 /** `taactl recovery review` and `release`: from a recovered cluster that holds every device back to service. */
 
-import { theDevice } from '../../devices.js';
-import { command, flag, optional, reason, withDryRun } from '../../options.js';
-import { rehearse } from '../../orders.js';
-import { exitCodes, usageError } from '../../outcome.js';
+import { theDevice } from '../../cli/device-lookup.js';
+import { command, flag, optional, reason, withDryRun } from '../../cli/options.js';
+import { rehearse } from '../../order/submit.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
 import {
   print,
   required,
@@ -12,8 +12,8 @@ import {
   type Connected,
   type GlobalFlags,
   type Session,
-} from '../../settings.js';
-import { readGenesisFile } from '../../trust.js';
+} from '../../cli/settings.js';
+import { readGenesisFile } from '../../cli/trust.js';
 import type { Findings, KeptReceipts } from './findings.js';
 import type { Plan } from './release.js';
 
@@ -42,7 +42,7 @@ async function release(
   plan: Plan,
 ): Promise<void> {
   const { carryOut, openMissingIncident, releasedText } = await import('./release.js');
-  const { documentMaker } = await import('../../entry-options.js');
+  const { documentMaker } = await import('../register/entry-options.js');
   await openMissingIncident(connected, findings, await documentMaker(flags, session));
   const result = await carryOut(connected, session, plan);
   const isHeld = (name: string): boolean => findings.devices.some((one) => one.name === name && one.isHeld);

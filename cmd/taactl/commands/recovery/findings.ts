@@ -1,6 +1,6 @@
 /** What a recovered cluster knows about its recovery, its people and its devices. */
 
-import { pastRecords } from '../../../../src/auditor/past.js';
+import { pastRecords } from '../../../../src/auditor/evidence/past.js';
 import { orderIn } from '../../../../src/authority/orders/index.js';
 import { HOLD_REASON } from '../../../../src/authority/recovery/hold.js';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
@@ -11,17 +11,17 @@ import { nameOf } from '../../../../src/operator/device-name.js';
 import { LogReader } from '../../../../src/operator/log-reader.js';
 import { EVERYBODY } from '../../../../src/register/entry.js';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
-import { integerOf, recordOf } from '../../../../src/verify/audit-records.js';
+import { integerOf, recordOf } from '../../../../src/verify/log/audit-records.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
-import type { People } from '../../../../src/verify/people.js';
-import { decodeRecoveryOrder, orderedAt } from '../../../../src/verify/recovery.js';
+import type { People } from '../../../../src/verify/members/people.js';
+import { decodeRecoveryOrder, orderedAt } from '../../../../src/verify/members/recovery.js';
 import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
-import { fingerprintOf } from '../../answers.js';
-import { peopleOf } from '../../approvers.js';
-import { CliError, exitCodes } from '../../outcome.js';
-import { recordAt } from '../../proposal.js';
-import { entriesIn } from '../../register-entries.js';
+import { fingerprintOf } from '../../cli/answers.js';
+import { peopleOf } from '../../order/approvers.js';
+import { CliError, exitCodes } from '../../cli/outcome.js';
+import { recordAt } from '../../order/proposal.js';
+import { entriesIn } from '../register/entries.js';
 import { lostReceipts, type LostAudits } from './receipts.js';
 
 /** The first state machine version whose programs know holds. */

@@ -5,18 +5,18 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { pastRecords } from '../../../../src/auditor/past.js';
+import { pastRecords } from '../../../../src/auditor/evidence/past.js';
 import { equalBytes } from '../../../../src/base/bytes.js';
 import { orNull } from '../../../../src/base/cbor-reader.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { LogReader } from '../../../../src/operator/log-reader.js';
 import type { TaiNs } from '../../../../src/time/types.js';
-import { readStanding, recordOf } from '../../../../src/verify/audit-records.js';
-import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/certificate-bundle.js';
-import { decodeReceipt, type ReceiptBundle } from '../../../../src/verify/receipt.js';
-import { readRestriction } from '../../../../src/verify/restriction.js';
-import { CliError, exitCodes, usageError } from '../../outcome.js';
-import { readFileOf } from '../../trust.js';
+import { readStanding, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/certificate/bundle.js';
+import { decodeReceipt, type ReceiptBundle } from '../../../../src/verify/log/receipt.js';
+import { readRestriction } from '../../../../src/verify/moment/restriction.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { readFileOf } from '../../cli/trust.js';
 import type { KeptReceipts } from './findings.js';
 
 /** The certified audits of one device that have a receipt and are not in the log. */

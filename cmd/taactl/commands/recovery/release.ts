@@ -10,12 +10,12 @@ import type { Document } from '../../../../src/operator/documents.js';
 import { signAndSubmit } from '../../../../src/operator/ordering.js';
 import { EVERYBODY } from '../../../../src/register/entry.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
-import { sendAll, textsDocument } from '../../entry-options.js';
-import { CliError, exitCodes, usageError } from '../../outcome.js';
-import type { Connected, Session } from '../../settings.js';
-import { renderFields } from '../../table.js';
-import { readFileOf } from '../../trust.js';
-import { waitingIn } from '../../waiting.js';
+import { sendAll, textsDocument } from '../register/entry-options.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import type { Connected, Session } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+import { readFileOf } from '../../cli/trust.js';
+import { waitingIn } from '../../order/waiting.js';
 import type { DeviceFindings, Findings } from './findings.js';
 import { lostPeriod, reasonToStopAgain } from './text.js';
 

@@ -1,10 +1,10 @@
 /** The findings about a recovery, for people and as JSON. */
 
 import { NS_PER_S, taiNs, type TaiNs } from '../../../../src/time/types.js';
-import { fingerprintOf } from '../../answers.js';
-import { utc } from '../../durations.js';
-import type { Json } from '../../output.js';
-import { renderFields, renderTable } from '../../table.js';
+import { fingerprintOf } from '../../cli/answers.js';
+import { utc } from '../../cli/durations.js';
+import type { Json } from '../../cli/output/output.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
 import type { DeviceFindings, Findings } from './findings.js';
 
 /** As `taactl key compromise` takes it. */

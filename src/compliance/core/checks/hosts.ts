@@ -1,6 +1,6 @@
 /** What the daily reports of the nodes show. */
 
-import type { ComparedClock } from '../../../authority/node-report.js';
+import type { ComparedClock } from '../../../authority/members/node-report.js';
 import { NS_PER_S } from '../../../time/types.js';
 import { isLoopback, isOfNict } from '../addresses.js';
 import { amber, dateOf, DAY, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';

@@ -1,6 +1,6 @@
 /** How checks read the daily reports of the nodes. */
 
-import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/node-report.js';
+import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/members/node-report.js';
 import type { MemberFacts } from '../cluster-facts.js';
 import {
   amber,

@@ -1,6 +1,6 @@
 /** What the nodes say of the TAA policy (運用規程): each examines the registered version, and asks for its page. */
 
-import type { ExaminedPractice } from '../../../authority/node-report.js';
+import type { ExaminedPractice } from '../../../authority/members/node-report.js';
 import { isPublic } from '../addresses.js';
 import {
   amber,

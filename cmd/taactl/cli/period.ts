@@ -1,0 +1,62 @@
+/** Periods as people name them: --since and --until of everything that asks for the past. */
+
+import type { Argv } from 'yargs';
+import { readSpan, type WrittenSpan } from '../../../src/files/written-instant.js';
+import { readLength } from '../../../src/files/written-length.js';
+import { builtinLeapTable, taiFromDate } from '../../../src/time/leap-table.js';
+import { taiNs, type TaiNs } from '../../../src/time/types.js';
+import { utc, written } from './durations.js';
+import { usageError } from './outcome.js';
+import { optional } from './options.js';
+
+export const periodOptions = <T>(sub: Argv<T>) =>
+  sub
+    .option(
+      'since',
+      optional(
+        'beginning: 2026-12, 2026-12-22, "2026-12-22 09:30 JST", yesterday, or a length up to now, e.g. 24h (UTC without a zone)',
+      ),
+    )
+    .option('until', optional('end; a day or a month belongs to it as a whole'));
+
+export interface PeriodFlags {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+}
+
+/** `to` does not belong to it. */
+export interface GivenPeriod {
+  readonly from: TaiNs | null;
+  readonly to: TaiNs | null;
+}
+
+const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
+
+/** @throws CliError usage */
+export function periodOf({ since, until }: PeriodFlags, now: TaiNs = taiFromDate(Date.now())): GivenPeriod {
+  const from = since === undefined ? null : written('--since', () => spanOf(since, now)).from;
+  const to = until === undefined ? null : written('--until', () => spanOf(until, now)).to;
+  if (from !== null && to !== null && from >= to)
+    throw usageError(
+      `the period ends at ${utc(to)}, before it begins at ${utc(from)}; check --since and --until`,
+    );
+  return { from, to };
+}
+
+function spanOf(text: string, now: TaiNs): WrittenSpan {
+  const plain = text.normalize('NFKC').trim();
+  if (LENGTH.test(plain)) {
+    const at = taiNs(now - readLength(plain));
+    return { from: at, to: at };
+  }
+  const [, day, zone = 'Z'] = /^(today|yesterday)\s*(\S+)?$/i.exec(plain) ?? [];
+  return readSpan(day === undefined ? text : `${dateOf(day, zone, now)} ${zone}`, builtinLeapTable);
+}
+
+/** The date in that zone. */
+function dateOf(day: string, zone: string, now: TaiNs): string {
+  const ahead =
+    readSpan('2026-01-01', builtinLeapTable).from - readSpan(`2026-01-01 ${zone}`, builtinLeapTable).from;
+  const back = day.toLowerCase() === 'today' ? 0n : 86_400_000_000_000n;
+  return utc(taiNs(now + ahead - back)).slice(0, 10);
+}

@@ -1,0 +1,311 @@
+/**
+ * Where a command connects and as whom: flag before environment before context file. The cluster is the one that the
+ * certificate names, so that nobody can be led to another cluster by a wrong address.
+ */
+
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join } from 'node:path';
+import type { Argv } from 'yargs';
+import { fileKinds, NamedFileError, readNamedText } from '../../../src/files/named-file.js';
+import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
+import type { Connection, Endpoint } from '../../../src/operator/connection.js';
+import type { Credentials } from '../../../src/operator/credentials.js';
+import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
+import { CliError, exitCodes, usageError } from './outcome.js';
+import { ANY_NODE, learnEndpoints } from './endpoints.js';
+import {
+  outputFormats,
+  printDocument,
+  printStreamed,
+  type Json,
+  type OutputFormat,
+  type Sink,
+} from './output/output.js';
+import { needed, optional } from './options.js';
+import { requireForSubscribers } from './subscriber-role.js';
+import { renderFields, withinColumns } from './output/table.js';
+
+/** Positional argument of every command about one device. */
+export const deviceId = needed('name or id of the device, or the beginning of one, e.g. tsa-1');
+
+export interface GlobalFlags {
+  /** The words of the command. */
+  readonly _?: readonly (string | number)[];
+  readonly endpoints?: string | undefined;
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly passphraseFile?: string | undefined;
+  readonly genesis?: string | undefined;
+  readonly context?: string | undefined;
+  readonly config?: string | undefined;
+  readonly output: OutputFormat;
+  readonly dryRun?: boolean | undefined;
+}
+
+/** What a process gives a command; tests give their own. */
+export interface Surroundings {
+  /** Absent: that of the process. */
+  readonly stdin?: NodeJS.ReadableStream;
+  readonly stdout: Sink;
+  readonly stderr: Sink;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** For what runs until it is interrupted: Ctrl-C ends every other command at once, wherever it waits. */
+  readonly interrupted: () => AbortSignal;
+}
+
+/** Handed to every command. */
+export interface Session extends Surroundings {
+  /** A command that found something sets it; 0 otherwise. */
+  exitCode: number;
+  readonly watching?: Watching;
+}
+
+/** What the runs of a command under --watch share. */
+export interface Watching {
+  readonly signal: AbortSignal;
+  /** Opening a key is slow by design. */
+  credentials?: Credentials;
+  /** The node that told them may be the one that is lost. */
+  learnt?: readonly Endpoint[];
+}
+
+const defaultOutput: OutputFormat = 'table';
+
+export function globalOptions(cli: Argv): Argv<GlobalFlags> {
+  return cli
+    .option(
+      'endpoints',
+      optional(
+        'administration listeners (subscribers: clients): host:port of one node, which names the others; or just these, as name=host:port,…',
+      ),
+    )
+    .option('ca', optional("PEM file with the cluster's root certificate"))
+    .option('cert', optional('PEM file with your certificate; it names cluster and role'))
+    .option('key', optional('PEM file with your private key, mode 0600'))
+    .option('passphrase-file', optional('file with the passphrase of the private key'))
+    .option('genesis', optional("the cluster's signed genesis file, from which an auditor's trust starts"))
+    .option('context', optional('entry of the configuration file to take these from'))
+    .option('config', optional('configuration file (~/.config/taactl/config.yaml)'))
+    .option('output', {
+      alias: 'o',
+      choices: outputFormats,
+      default: defaultOutput,
+      describe: 'table (100 columns) and wide for reading; json and yaml have stable keys',
+    })
+    .group(
+      ['endpoints', 'ca', 'cert', 'key', 'passphrase-file', 'genesis', 'context', 'config'],
+      'Connection:',
+    );
+}
+
+const COLUMNS = 100;
+
+function columnsFor({ environment }: Surroundings, { output }: GlobalFlags): number {
+  const asked = Number(environment['TAACTL_COLUMNS']);
+  if (output === 'wide') return Infinity;
+  return Number.isInteger(asked) && asked >= 40 ? asked : COLUMNS;
+}
+
+export function print(session: Session, flags: GlobalFlags, value: Json, table: () => string): void {
+  const { stdout, watching } = session;
+  const fitted = (): string => withinColumns(columnsFor(session, flags), table);
+  if (watching === undefined) printDocument(stdout, flags.output, value, fitted);
+  else if (flags.output === 'json' || flags.output === 'yaml')
+    printStreamed(stdout, flags.output, value, fitted);
+  else printDocument(stdout, flags.output, value, () => `${fitted()}\n`);
+}
+
+/** A document of single values, which a person reads as they are. */
+export const printFields = (
+  session: Session,
+  flags: GlobalFlags,
+  document: Readonly<Record<string, string | number | null>>,
+): void =>
+  print(session, flags, document, () =>
+    renderFields(Object.entries(document).map(([key, value]) => [key, String(value ?? '-')])),
+  );
+
+const contextKeys = ['endpoints', 'ca', 'cert', 'key', 'passphraseFile', 'genesis'] as const;
+type ContextKey = (typeof contextKeys)[number];
+type ContextValues = Partial<Record<ContextKey, string>>;
+
+/** The flags with what environment and context add. @throws CliError usage */
+export function resolveFlags(flags: GlobalFlags, { environment }: Surroundings): GlobalFlags {
+  const fromEnvironment = (key: string): string | undefined => {
+    const value = environment[`TAACTL_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`];
+    return value === '' ? undefined : value;
+  };
+  const context = readContext(
+    flags.config ?? fromEnvironment('config'),
+    flags.context ?? fromEnvironment('context'),
+    environment['HOME'] ?? homedir(),
+  );
+  // A context named on the command line replaces the environment, which may still be set for another cluster.
+  const beforeContext = flags.context === undefined ? fromEnvironment : () => undefined;
+  const values: Partial<Record<ContextKey, string | undefined>> = Object.fromEntries(
+    contextKeys.map((key) => [key, flags[key] ?? beforeContext(key) ?? context[key]]),
+  );
+  // A passphrase belongs to one key: another key has its own, or none in a laboratory.
+  if (values.key !== context.key)
+    values.passphraseFile = flags.passphraseFile ?? beforeContext('passphraseFile');
+  return { ...flags, ...values };
+}
+
+function readContext(file: string | undefined, name: string | undefined, home: string): ContextValues {
+  const path = file ?? join(home, '.config', 'taactl', 'config.yaml');
+  let text: string;
+  try {
+    text = readNamedText(path, fileKinds.configuration);
+  } catch (cause) {
+    if (!(cause instanceof NamedFileError)) throw cause;
+    if (file === undefined && name === undefined) return {};
+    throw usageError(`${cause.message} (--context and --config read it)`, { cause });
+  }
+  let document: unknown;
+  try {
+    document = readYaml(text).value;
+  } catch (cause) {
+    if (!(cause instanceof YamlError)) throw cause;
+    throw usageError(`${path} is not YAML: line ${cause.line}: ${cause.message}`, { cause });
+  }
+  const root = asMap(document, path);
+  const chosen = name ?? root['current-context'];
+  if (chosen === undefined) return {};
+  const contexts = root['contexts'];
+  const found = (Array.isArray(contexts) ? contexts : [])
+    .map((item: unknown) => asMap(item, `${path}: contexts`))
+    .find((item) => item['name'] === chosen);
+  if (found === undefined) throw usageError(`${path} has no context ${JSON.stringify(chosen)}`);
+  return contextValues(found, path);
+}
+
+function contextValues(found: Readonly<Record<string, unknown>>, path: string): ContextValues {
+  const values: ContextValues = {};
+  for (const [key, value] of Object.entries(found)) {
+    if (key === 'name') continue;
+    const known = contextKeys.find((candidate) => candidate === key);
+    if (known === undefined || typeof value !== 'string') {
+      throw usageError(
+        `${path}: ${key} in a context; the keys are name, ${contextKeys.join(', ')}, all texts`,
+      );
+    }
+    values[known] = known === 'endpoints' || isAbsolute(value) ? value : join(dirname(path), value);
+  }
+  return values;
+}
+
+function asMap(value: unknown, where: string): Readonly<Record<string, unknown>> {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
+    return value as Readonly<Record<string, unknown>>;
+  }
+  throw usageError(`${where}: a map of keys is expected`);
+}
+
+/** `host:port` at which somebody can listen. */
+export const isAddress = (text: string): boolean => (parseHostPort(text)?.port ?? 0) > 0;
+
+/** @throws CliError usage */
+export function wholeNumber(name: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`;
+  throw usageError(`${name} is a whole number ${range}`);
+}
+
+/** `name=host:port,name=host:port`; an address alone is that of any node. @throws CliError usage */
+export function parseEndpoints(text: string): readonly Endpoint[] {
+  const endpoints = text.split(',').map((part) => {
+    const [, node = ANY_NODE, address] = /^(?:([a-z0-9][a-z0-9._-]*)=)?([^=]+)$/.exec(part.trim()) ?? [];
+    if (address === undefined || !isAddress(address)) {
+      const fault = address === undefined || node === ANY_NODE ? null : hostPortFault(address);
+      throw usageError(
+        `--endpoints: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port or host:port'}, e.g. tokyo=192.0.2.1:7403`,
+      );
+    }
+    return { node, address };
+  });
+  const names = endpoints.map(({ node }) => node);
+  const twice = names.find((name, i) => name !== ANY_NODE && names.indexOf(name) !== i);
+  if (twice !== undefined) throw usageError(`--endpoints names ${twice} twice`);
+  return endpoints;
+}
+
+/** @throws CliError usage naming the flag that is missing */
+export function required(flags: GlobalFlags, key: ContextKey, why: string): string {
+  const value = flags[key];
+  if (value !== undefined) return value;
+  const flag = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  throw usageError(
+    `--${flag} is missing: ${why}; give the flag, set TAACTL_${flag.replace('-', '_').toUpperCase()}, or use a context`,
+  );
+}
+
+export interface Connected {
+  readonly connection: Connection;
+  readonly credentials: Credentials;
+  /** A connection to one node alone; closed with the other. */
+  readonly only: (endpoint: Endpoint) => Connection;
+}
+
+/** Whether a command is to ask a node with the certificate of a subscriber's person, who cannot read the whole log. */
+export async function asksAsSubscriber(
+  flags: GlobalFlags & { readonly dataDir?: string | undefined },
+  session: Session,
+): Promise<boolean> {
+  const cert = flags.dataDir === undefined ? resolveFlags(flags, session).cert : undefined;
+  if (cert === undefined) return false;
+  const { certificatesIn } = await import('../../../src/operator/credentials.js');
+  const { parseCertificate } = await import('../../../src/base/x509.js');
+  return certificatesIn(cert).some((der) =>
+    parseCertificate(der).uris.some((uri) => /^taa:\/\/[^/]+\/subscriber\//.test(uri)),
+  );
+}
+
+/** Reads credentials, connects, runs `work`, closes. gRPC is loaded here, so that help and offline commands stay quick. */
+export async function withConnection<T>(
+  given: GlobalFlags,
+  session: Session,
+  work: (connected: Connected) => Promise<T>,
+): Promise<T> {
+  const flags = resolveFlags(given, session);
+  const endpoints = parseEndpoints(required(flags, 'endpoints', 'it says where the nodes are'));
+  const files = {
+    ca: required(flags, 'ca', 'it says whom to trust'),
+    cert: required(flags, 'cert', 'it says who you are'),
+    key: required(flags, 'key', 'it proves who you are'),
+    passphraseFile: flags.passphraseFile ?? null,
+  };
+  const { notEncrypted, readCredentials } = await import('../../../src/operator/credentials.js');
+  const { Connection: Connecting } = await import('../../../src/operator/connection.js');
+  const { watching } = session;
+  const credentials = watching?.credentials ?? readCredentials(files);
+  if (watching !== undefined) watching.credentials = credentials;
+  const isOfSubscriber = credentials.identity.role === 'subscriber';
+  if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
+  const opened: Connection[] = [];
+  const connect = (to: readonly Endpoint[]): Connection => {
+    const cluster = credentials.identity.clusterId;
+    const connection = new Connecting({
+      cluster,
+      endpoints: to,
+      tls: credentials.tls,
+      isOfSubscriber,
+      isReadOnly: flags.dryRun === true,
+      signal: watching?.signal,
+    });
+    opened.push(connection);
+    return connection;
+  };
+  try {
+    const learnt = endpoints.some(({ node }) => node === ANY_NODE)
+      ? await learnEndpoints(connect, endpoints, watching?.learnt)
+      : null;
+    if (watching !== undefined && learnt !== null) watching.learnt = learnt;
+    const connection = connect(learnt ?? endpoints);
+    if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)
+      throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
+    return await work({ connection, credentials, only: (endpoint) => connect([endpoint]) });
+  } finally {
+    for (const each of opened) each.close();
+  }
+}

@@ -1,0 +1,67 @@
+/** `--watch`: runs a command again and again. A terminal shows its newest answer; a pipe gets each one that differs from the last. */
+
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { exitCodes } from './outcome.js';
+import type { Session, Surroundings, Watching } from './settings.js';
+import { widthOf } from './output/table.js';
+
+const PAUSE_MS = 2_000;
+const CLEAR_SCREEN = '\x1b[H\x1b[J';
+
+/** Asking again would not help. */
+const final: readonly number[] = [exitCodes.usage, exitCodes.denied];
+
+interface Frame {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+type Run = (surroundings: Omit<Session, 'exitCode'>) => Promise<number>;
+
+/** @returns the exit code of the last answer */
+export async function watch(run: Run, surroundings: Surroundings, pauseMs = PAUSE_MS): Promise<number> {
+  const signal = surroundings.interrupted();
+  // Every call to every node listens.
+  setMaxListeners(0, signal);
+  const watching: Watching = { signal };
+  const { stdout, stderr } = surroundings;
+  let last: Frame | null = null;
+  for (;;) {
+    const frame = await frameOf(run, { ...surroundings, watching });
+    // It was cut short, and says nothing of the cluster.
+    if (signal.aborted) return last?.code ?? exitCodes.ok;
+    // Nodes come back, which is what one watches for. A name that was never there is a mistake.
+    const isOver = final.includes(frame.code) || (last === null && frame.code === exitCodes.failed);
+    if (stdout.isTTY === true && !isOver) stdout.write(screenOf(frame, stdout));
+    else if (frame.out !== last?.out || frame.err !== last.err) {
+      stdout.write(frame.out);
+      stderr.write(frame.err);
+    }
+    if (isOver) return frame.code;
+    last = frame;
+    if (await delay(pauseMs, false, { signal }).catch(() => true)) return frame.code;
+  }
+}
+
+async function frameOf(run: Run, surroundings: Omit<Session, 'exitCode'>): Promise<Frame> {
+  let out = '';
+  let err = '';
+  const code = await run({
+    ...surroundings,
+    stdout: { write: (text) => (out += text) },
+    stderr: { write: (text) => (err += text) },
+  });
+  return { code, out, err };
+}
+
+/** The time shows that it is still running. What does not fit is left out, or the beginning would scroll away. */
+function screenOf({ out, err }: Frame, { rows = 0, columns = 0 }: Surroundings['stdout']): string {
+  const lines = `${err}${out}`.trimEnd().split('\n');
+  let room = rows === 0 || columns === 0 ? Infinity : rows - 4;
+  const shown = lines.filter((line) => (room -= Math.max(1, Math.ceil(widthOf(line) / (columns || 1)))) >= 0);
+  const more = shown.length < lines.length ? [`… and ${lines.length - shown.length} more lines`] : [];
+  const head = `${new Date().toISOString().slice(11, 19)} UTC; Ctrl-C ends`;
+  return `${CLEAR_SCREEN}${[head, '', ...shown, ...more].join('\n')}\n`;
+}

@@ -1,0 +1,191 @@
+/**
+ * `taactl approval …`: orders that need more signatures than their own. Such an order is known by its number, the leaf of its proposal.
+ * `show` tells the SHA-256 of the statement that it shows, and `approve` signs that statement or none.
+ */
+
+import { taiNs } from '../../../../src/time/types.js';
+import type { WaitingOrder__Output } from '../../../../src/wire/gen/taa/v1/WaitingOrder.js';
+import { utc } from '../../cli/durations.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
+import type { Fields } from '../../order/text.js';
+import { submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes } from '../../cli/outcome.js';
+import type { Proposal } from '../../order/proposal.js';
+import { print, withConnection, type Connected } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { approvalOf, endingOf, seen, textOf } from './votes.js';
+import { missingOf, waitsUntilText } from '../../order/waiting.js';
+
+const order = {
+  type: 'number',
+  demandOption: true,
+  describe: 'number of the order (taactl approval list)',
+} as const;
+
+const waitingOrders = async ({ connection }: Connected): Promise<readonly WaitingOrder__Output[]> => {
+  await connection.askNewest();
+  return (await connection.call('ListWaitingOrders', {})).value.orders;
+};
+
+const list = command(
+  'list',
+  'orders that wait, with their numbers',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const orders = (await waitingOrders(connected)).map(({ leafIndex, untilTaiNs, ...rest }) => ({
+        order: leafIndex,
+        ...rest,
+        until: untilTaiNs,
+      }));
+      print(session, flags, { orders }, () =>
+        renderTable(
+          [
+            { title: 'order', value: (row) => row.order, right: true },
+            { title: 'command', value: (row) => row.command },
+            { title: 'by', value: (row) => row.signer },
+            { title: 'approved by', value: (row) => row.approvedBy.join(', ') || '-' },
+            { title: 'needs', value: (row) => String(row.signatures), right: true },
+            { title: 'waits until (UTC)', value: (row) => waitsUntilText(BigInt(row.until)) },
+          ],
+          orders,
+        ),
+      );
+    }),
+);
+
+// ---- what is to be signed ------------------------------------------------------------------------------------------
+
+const show = command(
+  'show <order>',
+  'all that a waiting order says, what it would change, and how to approve it',
+  (sub) =>
+    sub.positional('order', order).option('save', optional('new file for what is attached to the order')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const waiting = (await waitingOrders(connected)).find((each) => each.leafIndex === String(flags.order));
+      const found = await seen(connected, flags.order);
+      const { leaf, signer, signerKey, signatures, until, sha256 } = found.proposal;
+      if (flags.save !== undefined) await save(flags.save, found.file);
+      const document = {
+        order: String(leaf),
+        command: found.proposal.order.command,
+        signer,
+        signerKey,
+        sha256,
+        isWaiting: waiting !== undefined,
+        approvedBy: waiting?.approvedBy ?? [],
+        signatures: waiting?.signatures ?? signatures,
+        until: String(until),
+        statement: Object.fromEntries(found.statement),
+        attached: Object.fromEntries(found.attached),
+        refusal: waiting === undefined ? null : found.refusal,
+        changes: found.changes.map((change) => ({ ...change })),
+      };
+      const deadline = await noticeDeadlineOf(connected, found.proposal);
+      print(session, flags, document, () =>
+        renderFields([...textOf(found), ...nextOf(waiting, found.proposal, found.refusal, deadline)]),
+      );
+    }),
+);
+
+/** The last moment at which subscribers still get the notice that the policy promises; null if the order needs no notice. */
+async function noticeDeadlineOf({ connection }: Connected, { order }: Proposal): Promise<bigint | null> {
+  if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
+    return null;
+  const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
+  return order.from - BigInt(order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
+}
+
+const deadlineField = (waitsUntil: bigint, noticeDeadline: bigint | null): Fields[number] =>
+  noticeDeadline !== null && noticeDeadline < waitsUntil
+    ? ['approve by', `${utc(taiNs(noticeDeadline))}; after that, subscribers would get too short a notice`]
+    : ['waits until', waitsUntilText(waitsUntil)];
+
+const nextOf = (
+  waiting: WaitingOrder__Output | undefined,
+  { leaf, sha256 }: Proposal,
+  refusal: string | null,
+  noticeDeadline: bigint | null,
+): Fields =>
+  waiting === undefined
+    ? [['waits', 'no longer: it took effect, was ended, or its time has passed']]
+    : [
+        ['waits for', `${missingOf(waiting)} more of ${waiting.signatures} signatures`],
+        ['approved by', waiting.approvedBy.join(', ') || '-'],
+        ['who can approve', waiting.approvers.join(', ') || 'nobody now'],
+        deadlineField(BigInt(waiting.untilTaiNs), noticeDeadline),
+        ...(refusal === null ? [] : [['WOULD BE REFUSED', refusal] as const]),
+        ['to approve', `taactl approval approve ${leaf} --sha256 ${sha256}`],
+      ];
+
+async function save(path: string, file: Uint8Array | null): Promise<void> {
+  if (file === null)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_FOUND',
+      'no file is attached to this order, or no node shows it',
+    );
+  const { writeTogether } = await import('../../../../src/operator/new-files.js');
+  writeTogether([{ file: path, contents: file }]);
+}
+
+// ---- votes ---------------------------------------------------------------------------------------------------------
+
+const approve = command(
+  'approve <order>',
+  'sign an order that somebody else gave; the last signature that it needs carries it out',
+  (sub) =>
+    withDryRun(sub)
+      .positional('order', order)
+      .option('sha256', needed('of the order, as approval show tells it: nothing else is signed'))
+      .option('force', flag('approve it even if certificates stop until members or lists are there')),
+  (flags, session) => {
+    let says: Fields = [];
+    return submitOrder(
+      flags,
+      session,
+      async (connected) => {
+        const approval = await approvalOf(connected, session, flags);
+        says = approval.notes;
+        return approval.order;
+      },
+      null,
+      () => Promise.resolve(says),
+    );
+  },
+);
+
+const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) =>
+  command(
+    `${verb} <order>`,
+    says,
+    (sub) => withDryRun(sub).positional('order', order).option('reason', reason),
+    (flags, session) => {
+      let ended: Fields = [];
+      return submitOrder(
+        flags,
+        session,
+        async (connected) => {
+          const ending = await endingOf(connected, name, flags);
+          ended = ending.notes;
+          return ending.order;
+        },
+        null,
+        () => Promise.resolve(ended),
+      );
+    },
+  );
+
+export const approvalCommands = group(
+  'approval',
+  'orders that wait for more signatures',
+  'list, show, approve, reject, withdraw',
+  [
+    list,
+    show,
+    approve,
+    end('reject', 'rejectOrder', 'end an order that somebody else gave'),
+    end('withdraw', 'withdrawOrder', 'take back an order of your own that still waits'),
+  ],
+);

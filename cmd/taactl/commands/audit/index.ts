@@ -1,0 +1,349 @@
+/** `taactl audit …`: reading the audit log of a running node or of a copied data directory; ./verify.ts verifies it. */
+
+import { writeFileSync } from 'node:fs';
+import { builtinLeapTable } from '../../../../src/time/leap-table.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { formatJst } from '../../../../src/time/utc-label.js';
+import type { DirectoryLog } from '../../../../src/auditor/offline/log.js';
+import { bodyFields, summaryOf, viewRecord, type RecordView } from '../../../../src/auditor/record-view.js';
+import { recordTypes } from '../../../../src/authority/records.js';
+import { refusalReasons } from '../../../../src/authority/refusals.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { csvOf } from '../../../../src/base/csv.js';
+import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
+import { verifyCommand } from './verify.js';
+import { warnOfOtherLabels } from '../clock/answers.js';
+import { utc } from '../../cli/durations.js';
+import { followLog } from '../../cli/follow.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { printStreamed, replaceFile, type Json } from '../../cli/output/output.js';
+import {
+  print,
+  resolveFlags,
+  wholeNumber,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
+import { fieldsOf, renderFields, renderTable, type Column } from '../../cli/output/table.js';
+import { readGenesisFile } from '../../cli/trust.js';
+import { command, flag, group, optional } from '../../cli/options.js';
+import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
+import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
+
+/** A leaf, raw and decoded. */
+interface SeenRecord {
+  readonly index: number;
+  readonly leaf: Uint8Array;
+  readonly view: RecordView | null;
+}
+
+export const seen = ({ index, leaf }: { readonly index: number; readonly leaf: Uint8Array }): SeenRecord => ({
+  index,
+  leaf,
+  view: viewRecord(leaf),
+});
+
+export const recordJson = ({ index, leaf, view }: SeenRecord): Json => ({
+  leafIndex: String(index),
+  leaf: hexOf(leaf),
+  record: view,
+});
+
+const textOf = (view: RecordView | null, key: string): string => {
+  const value = view?.[key];
+  return typeof value === 'string' ? value : '';
+};
+
+function timeOf(view: RecordView | null, key = 'time', label = utc): string {
+  const tai = textOf(view, key);
+  return /^[1-9]\d*$/.test(tai) ? label(taiNs(BigInt(tai))) : '-';
+}
+
+/** When it happened, for a record that could only be committed later. */
+export function happenedOf(view: RecordView | null): readonly (readonly [string, string])[] {
+  const happened = view?.['happened'];
+  if (typeof happened !== 'object' || happened === null || Array.isArray(happened)) return [];
+  const range = happened as RecordView;
+  // No clock knew the time: the range is as wide as a record can state.
+  if (BigInt(textOf(range, 'latest')) >= 1n << 62n) return [['happened', 'not known when']];
+  return [['happened', `between ${timeOf(range, 'earliest')} and ${timeOf(range, 'latest')}`]];
+}
+
+/** Records hold only the names of reasons: those of refusals, or those of docs/error-reasons.md. */
+function meaningOf(view: RecordView | null): readonly (readonly [string, string])[] {
+  const reason = textOf(view, 'reason');
+  const refusals: Readonly<Record<string, string>> = refusalReasons;
+  const meaning = textOf(view, 'type') === 'refused' ? refusals[reason] : undefined;
+  if (meaning !== undefined) return [['which means', meaning]];
+  return isErrorReason(reason) ? [['which means', reasonInfo(reason).meaning]] : [];
+}
+
+// ---- reading -------------------------------------------------------------------------------------------------------
+
+const MAX_LINES = 10_000;
+
+const recordTypeNames = Object.keys(recordTypes);
+
+/** A copied directory has no history, and nodes may still be preparing theirs. */
+export const tellOfReading = ({ stderr }: Session): void =>
+  void stderr.write('taactl: reading the log, because no history of it is ready; this can take minutes\n');
+
+export interface LogFlags extends GlobalFlags {
+  readonly dataDir?: string | undefined;
+}
+
+export const dataDir = optional('read a copied data directory instead of a running node');
+
+/** The log of a running node or, with --data-dir, of a copied data directory. */
+export async function withLog<T>(
+  flags: LogFlags,
+  session: Session,
+  work: (log: DirectoryLog, deviceIn: (typed: string) => Promise<string>) => Promise<T>,
+): Promise<T> {
+  if (flags.dataDir !== undefined) {
+    const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+    return withDirectoryLog(flags.dataDir, (log) =>
+      work(log, (typed) => Promise.resolve(theDevice(log.devices, typed).device)),
+    );
+  }
+  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  return withConnection(flags, session, async (connected) => {
+    await connected.connection.askNewest();
+    await warnOfOtherLabels(connected, session);
+    return work(
+      new LogReader(connected.connection),
+      async (typed) => (await deviceNamed(connected, typed)).device,
+    );
+  });
+}
+
+const tail = command(
+  'tail',
+  'show the newest records; with --follow also each new one, as one line',
+  (sub) =>
+    periodOptions(sub)
+      .option('lines', {
+        alias: 'n',
+        type: 'number',
+        default: 10,
+        describe: `how many, up to ${MAX_LINES}`,
+      })
+      .option('from', { type: 'number', describe: 'leaf index to begin at instead' })
+      .option('device', optional('only records about this device: its name or id'))
+      .option('person', optional('only records that this person signed, or that are about them'))
+      .option('node', optional('only records that this node brought into the log'))
+      .option('type', { choices: recordTypeNames, describe: 'only records of this type' })
+      .option('csv', flag('the table for a spreadsheet'))
+      .option('data-dir', dataDir)
+      .option('follow', {
+        alias: 'f',
+        type: 'boolean',
+        default: false,
+        describe: 'go on until interrupted',
+      }),
+  async (flags, session) => {
+    const lines = wholeNumber('--lines', flags.lines, 0, MAX_LINES);
+    const from = flags.from === undefined ? null : wholeNumber('--from', flags.from, 0);
+    const beginning = (size: number): number => Math.min(from ?? Math.max(0, size - lines), size);
+    if (flags.follow) {
+      if (flags.dataDir !== undefined) throw usageError('--follow needs a running node, not --data-dir');
+      if (isSelective(flags) || flags.csv)
+        throw usageError('--follow shows every new record; leave out what selects older ones');
+      await follow(flags, session, beginning);
+      return;
+    }
+    await withLog(flags, session, async (log, deviceIn) => {
+      const size = await log.size();
+      const start = beginning(size);
+      const records: SeenRecord[] = [];
+      if (isSelective(flags))
+        records.push(...(await selected(log, deviceIn, flags, { from, lines, size }, session)));
+      else
+        for await (const record of log.leaves(start, Math.min(start + lines, size)))
+          records.push(seen(record));
+      if (flags.csv) {
+        session.stdout.write(recordCsv(records));
+        return;
+      }
+      const document = { logSize: String(size), records: records.map(recordJson) };
+      print(session, flags, document, () => (isSelective(flags) ? foundTable : recordTable)(records));
+    });
+  },
+);
+
+interface SelectiveFlags extends PeriodFlags {
+  readonly device?: string | undefined;
+  readonly person?: string | undefined;
+  readonly node?: string | undefined;
+  readonly type?: string | undefined;
+}
+
+const isSelective = ({ device, person, node, type, since, until }: SelectiveFlags): boolean =>
+  [device, person, node, type, since, until].some((given) => given !== undefined);
+
+/** The newest records that are meant or, after --from, the first ones. */
+async function selected(
+  log: DirectoryLog,
+  deviceIn: (typed: string) => Promise<string>,
+  flags: SelectiveFlags,
+  { from, lines, size }: { readonly from: number | null; readonly lines: number; readonly size: number },
+  session: Session,
+): Promise<readonly SeenRecord[]> {
+  const { pastRecords } = await import('../../../../src/auditor/evidence/past.js');
+  const { firstAt } = await import('../../../../src/auditor/evidence/receipt.js');
+  const period = periodOf(flags);
+  const place = (time: bigint | null, otherwise: number): number | Promise<number> =>
+    time === null ? otherwise : firstAt(log, time, size);
+  const device = flags.device === undefined ? undefined : await deviceIn(flags.device);
+  const records = await pastRecords(
+    log,
+    {
+      filter: { type: flags.type, node: flags.node, person: flags.person, device },
+      start: Math.max(from ?? 0, await place(period.from, 0)),
+      end: await place(period.to, size),
+      limit: lines,
+      newest: from === null,
+    },
+    () => tellOfReading(session),
+  );
+  return records.map(seen);
+}
+
+async function follow(
+  flags: GlobalFlags,
+  session: Session,
+  beginning: (size: number) => number,
+): Promise<void> {
+  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  await withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    await connection.askNewest();
+    await warnOfOtherLabels(connected, session);
+    const size = await new LogReader(connection).size();
+    await followLog(connection, beginning(size), session.interrupted(), (record) =>
+      printStreamed(session.stdout, flags.output, recordJson(seen(record)), () => lineOf(seen(record))),
+    );
+  });
+}
+
+const recordColumns: readonly Column<SeenRecord>[] = [
+  { title: 'leaf', value: ({ index }) => String(index), right: true },
+  { title: 'cluster time (UTC)', value: ({ view }) => timeOf(view) },
+  { title: 'type', value: ({ view }) => textOf(view, 'type') || 'unreadable' },
+  { title: 'node', value: ({ view }) => textOf(view, 'node') },
+  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
+];
+
+const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
+
+const datedColumns: readonly Column<SeenRecord>[] = [
+  // Two times would crowd out what happened.
+  ...recordColumns.slice(0, 2).map((column, n) => ({ ...column, detail: n === 1 })),
+  {
+    title: 'cluster time (JST)',
+    value: ({ view }) => timeOf(view, 'time', (tai) => formatJst(tai, builtinLeapTable)),
+  },
+  ...recordColumns.slice(2),
+];
+
+/** Whoever asks for something that happened knows its time in Japan. */
+export const foundTable = (records: readonly SeenRecord[]): string => renderTable(datedColumns, records);
+
+/** A spreadsheet has room for more. */
+const csvColumns: readonly Column<SeenRecord>[] = [
+  ...datedColumns.slice(0, -1),
+  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
+];
+
+const recordCsv = (records: readonly SeenRecord[]): string =>
+  csvOf([
+    csvColumns.map(({ title }) => title),
+    ...records.map((record) => csvColumns.map(({ value }) => value(record))),
+  ]);
+
+const lineOf = (record: SeenRecord): string => recordTable([record]).split('\n').slice(1).join('\n');
+
+const get = command(
+  'get <leaf>',
+  'show one record with all its fields',
+  (sub) =>
+    sub
+      .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
+      .option('raw', optional('write the leaf as stored (CBOR) to this file'))
+      .option(
+        'body',
+        optional(
+          'write its detached body to this file; a second one, the signed statement, to FILE.statement',
+        ),
+      )
+      .option('data-dir', dataDir),
+  async (flags, session) => {
+    const index = wholeNumber('LEAF', flags.leaf, 0);
+    await withLog(flags, session, async (reader) => {
+      const [leaf] = await reader.page(index, 1);
+      if (leaf === undefined)
+        throw new CliError(
+          exitCodes.failed,
+          'BEYOND_LOG',
+          `there is no leaf ${index} in this log of ${await reader.size()}`,
+        );
+      const record = seen({ index, leaf });
+      if (flags.raw !== undefined) writeFileSync(flags.raw, record.leaf);
+      if (flags.body !== undefined) {
+        const hashes = bodyFields.map((field) => textOf(record.view, field)).filter((hash) => hash !== '');
+        if (hashes.length === 0)
+          throw new CliError(exitCodes.failed, 'NOT_FOUND', `leaf ${index} names no body`);
+        for (const [i, hash] of hashes.entries()) {
+          const { body } = await reader.body(Buffer.from(hash, 'hex'));
+          // It may hold personal data: an existing file that others can read is replaced, not written to.
+          await replaceFile(i === 0 ? flags.body : `${flags.body}.statement`, body, 0o600);
+        }
+      }
+      print(session, flags, recordJson(record), () =>
+        renderFields([
+          ['leaf', String(index)],
+          ['cluster time', timeOf(record.view)],
+          ...happenedOf(record.view),
+          ...fieldsOf(record.view ?? {}, ''),
+          ...meaningOf(record.view),
+        ]),
+      );
+    });
+  },
+);
+
+const prove = command(
+  'prove <leaf>',
+  'print a C2SP tlog-proof that a record is in the published log',
+  (sub) =>
+    sub
+      .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
+      .option('raw', optional('write the proven leaf as stored (CBOR) to this file'))
+      .option('data-dir', dataDir),
+  async (flags, session) => {
+    const index = wholeNumber('LEAF', flags.leaf, 0);
+    const { genesis } = resolveFlags(flags, session);
+    await withLog(flags, session, async (log) => {
+      const { proveLeaf } = await import('../../../../src/auditor/evidence/leaf-proof.js');
+      const trusted = genesis === undefined ? null : readGenesisFile(genesis).genesis;
+      const proven = await proveLeaf(log, index, trusted);
+      if (flags.raw !== undefined) writeFileSync(flags.raw, proven.leaf);
+      const document = {
+        leafIndex: String(index),
+        size: String(proven.size),
+        leaf: hexOf(proven.leaf),
+        proof: proven.text,
+        quorumVerified: proven.isQuorumVerified,
+      };
+      print(session, flags, document, () => proven.text);
+    });
+  },
+);
+
+export const auditCommands = group('audit', 'the audit log', 'tail, get, verify, prove', [
+  tail,
+  get,
+  verifyCommand,
+  prove,
+]);

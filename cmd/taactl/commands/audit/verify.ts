@@ -1,0 +1,283 @@
+/** `taactl audit verify`: the whole log, of the running nodes or of a copied data directory, and what was found. */
+
+import { statSync } from 'node:fs';
+import type { AuditReport } from '../../../../src/auditor/audit-report.js';
+import type { DirectoryReport } from '../../../../src/auditor/offline/report.js';
+import type { KeptCheckpoint } from '../../../../src/auditor/checks/kept-checkpoints.js';
+import { nowAndThen, type TellProgress } from '../../../../src/auditor/progress.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import type { Connection, Endpoint } from '../../../../src/operator/connection.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
+import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
+import type { Genesis } from '../../../../src/verify/genesis.js';
+import { utc } from '../../cli/durations.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
+import { replaceFile, requireWritable } from '../../cli/output/output.js';
+import { recoveryJson, recoveryText } from '../recovery/answers.js';
+import { print, required, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+import { command, optional } from '../../cli/options.js';
+
+export const verifyCommand = command(
+  'verify',
+  'verify the whole log: of the running nodes, of a backup, or of a copied data directory',
+  (sub) =>
+    sub
+      .option('data-dir', optional('a backup or a copied data directory, verified offline'))
+      .option('checkpoint', {
+        type: 'string',
+        array: true,
+        describe: 'checkpoint saved earlier; the log must still contain its tree',
+      })
+      .option('save-checkpoint', optional('save the verified checkpoint in this file')),
+  async (flags, session) => {
+    // Before the hours that a long log takes.
+    if (flags.saveCheckpoint !== undefined) requireWritable('--save-checkpoint', flags.saveCheckpoint);
+    if (flags.dataDir !== undefined) await verifyDirectory(flags, flags.dataDir, session);
+    else await verifyNodes(flags, session);
+  },
+);
+
+type VerifyFlags = GlobalFlags & {
+  readonly checkpoint?: string[] | undefined;
+  readonly saveCheckpoint?: string | undefined;
+};
+
+/**
+ * The checkpoints that are named, and the one that --save-checkpoint would replace: it may be the only proof of a rollback.
+ * @param trusted null: checkpoints of any log are accepted
+ * @throws CliError usage: a wrong file says nothing about the log
+ */
+function keptIn(
+  { checkpoint: named = [], saveCheckpoint }: VerifyFlags,
+  trusted: Genesis | null,
+): readonly KeptCheckpoint[] {
+  const kept = named.map((name) => readKept('--checkpoint', name, trusted));
+  if (saveCheckpoint === undefined || named.includes(saveCheckpoint) || !hasContent(saveCheckpoint))
+    return kept;
+  return [...kept, readKept('--save-checkpoint', saveCheckpoint, trusted)];
+}
+
+function hasContent(file: string): boolean {
+  const found = statSync(file, { throwIfNoEntry: false });
+  return found?.isFile() === true && found.size > 0;
+}
+
+function readKept(flag: string, name: string, trusted: Genesis | null): KeptCheckpoint {
+  const note = readFileOf(flag, name, fileKinds.checkpoint);
+  const origin = readCheckpoint(note)?.checkpoint.origin;
+  if (origin === undefined)
+    throw usageError(
+      flag === '--checkpoint'
+        ? `${flag}: ${name} is not a checkpoint; give a file that --save-checkpoint wrote`
+        : `${flag}: ${name} holds something other than a checkpoint and is not overwritten; name another file`,
+    );
+  if (trusted !== null && origin !== logOrigin(trusted.clusterId))
+    throw usageError(
+      `${flag}: ${name} is a checkpoint of ${origin}, but the genesis is of ${trusted.clusterId}; name another file`,
+    );
+  return { name, note };
+}
+
+const leavesVerified =
+  ({ stderr }: Session): TellProgress =>
+  (leaves) =>
+    void stderr.write(`taactl: ${leaves} leaves verified so far\n`);
+
+async function verifyDirectory(flags: VerifyFlags, path: string, session: Session): Promise<void> {
+  const { genesis } = resolveFlags(flags, session);
+  const { DirectoryAuditor } = await import('../../../../src/auditor/offline/auditor.js');
+  const trusted = genesis === undefined ? null : readGenesisFile(genesis);
+  const earlier = keptIn(flags, trusted?.genesis ?? null);
+  if (trusted === null) {
+    session.stderr.write(
+      'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is consistent in itself\n',
+    );
+  }
+  const auditor = new DirectoryAuditor(leavesVerified(session));
+  const report = await auditor.audit({ path, genesis: trusted, earlier }).finally(() => auditor.close());
+  const { directory, log } = report;
+  const document = {
+    ...reportJson(report),
+    trustedGenesis: trusted === null ? null : hexOf(trusted.hash),
+    directory: directory === null ? null : { ...directory },
+    log:
+      log === null
+        ? null
+        : {
+            lastIndex: String(log.lastIndex),
+            replayedAfter: String(log.replayedAfter),
+            replayedTo: String(log.replayedTo),
+          },
+    witnessedSize: report.witnessed === null ? null : String(report.witnessed),
+    checkpoints: String(report.checkpoints),
+  };
+  print(session, flags, document, () =>
+    reportTable(report, [
+      [
+        'genesis',
+        trusted === null ? `${directory?.genesis ?? '-'}, the directory's own` : hexOf(trusted.hash),
+      ],
+      ['directory', directory === null ? path : `${path}: node ${directory.node} of ${directory.cluster}`],
+      ['consensus log', log === null ? '-' : replayText(log)],
+      ['witness', report.witnessed === null ? '-' : `size ${report.witnessed}`],
+    ]),
+  );
+  if (flags.saveCheckpoint !== undefined) await keepCheckpoint(flags.saveCheckpoint, report, session);
+  session.exitCode = codeOfReport(report);
+}
+
+function replayText({ lastIndex, replayedAfter, replayedTo }: NonNullable<DirectoryReport['log']>): string {
+  if (replayedTo === replayedAfter && replayedAfter > 0)
+    return `trimmed up to entry ${replayedAfter}, not replayed`;
+  const from = replayedAfter === 0 ? '' : `from the snapshot of entry ${replayedAfter} `;
+  return `replayed ${from}to entry ${replayedTo} of ${lastIndex}`;
+}
+
+async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> {
+  const resolved = resolveFlags(flags, session);
+  const trusted = readGenesisFile(required(resolved, 'genesis', 'all trust starts from it'));
+  const earlier = keptIn(flags, trusted.genesis);
+  await withConnection(flags, session, async ({ connection, only, credentials }) => {
+    if (credentials.identity.clusterId !== trusted.genesis.clusterId) {
+      throw usageError(
+        `the genesis is of ${trusted.genesis.clusterId}, but your certificate is of ${credentials.identity.clusterId}`,
+      );
+    }
+    const { LogReader } = await import('../../../../src/operator/log-reader.js');
+    const { auditNode } = await import('../../../../src/auditor/node-audit.js');
+    const readers = (await wholeLogsFirst(connection)).map((endpoint) => ({
+      node: endpoint.node,
+      reader: new LogReader(only(endpoint)),
+    }));
+    const [primary, ...others] = await reachableFirst(readers);
+    if (primary === undefined) throw usageError('--endpoints names no node');
+    const progress = nowAndThen(leavesVerified(session));
+    const report = await auditNode({ genesis: trusted.genesis, primary, others, earlier, progress });
+    const document = {
+      ...reportJson(report),
+      trustedGenesis: hexOf(trusted.hash),
+      downloadedFrom: primary.node,
+      comparedWith: others.map(({ node }) => node),
+    };
+    print(session, flags, document, () =>
+      reportTable(report, [
+        ['genesis', hexOf(trusted.hash)],
+        ['downloaded from', primary.node],
+        ['compared with', others.map(({ node }) => node).join(', ') || '-'],
+      ]),
+    );
+    if (flags.saveCheckpoint !== undefined) await keepCheckpoint(flags.saveCheckpoint, report, session);
+    session.exitCode = codeOfReport(report);
+  });
+}
+
+/** The file may hold an older checkpoint that proves what is wrong, so only one of a sound log replaces it. */
+export async function keepCheckpoint(
+  file: string,
+  { checkpoint, verdict }: Pick<AuditReport, 'checkpoint' | 'verdict'>,
+  { stderr }: Pick<Session, 'stderr'>,
+): Promise<void> {
+  if (checkpoint !== undefined && verdict !== 'damaged') await replaceFile(file, checkpoint, 0o644);
+  else stderr.write(`taactl: no checkpoint was saved in ${file}; the findings say why\n`);
+}
+
+/** In the order of --endpoints, but nodes that may still be fetching old records come last: nobody could read their whole log. */
+async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
+  const answers = await connection.callAll('GetStatus', {});
+  const behind = answers.flatMap((answer) =>
+    'value' in answer && answer.value.impairments.includes('CATCHING_UP') ? [answer.node] : [],
+  );
+  const isBehind = ({ node }: Endpoint): number => Number(behind.includes(node));
+  return connection.nodes.map(({ endpoint }) => endpoint).sort((a, b) => isBehind(a) - isBehind(b));
+}
+
+/** The first node that answers comes first; the others keep their order. @throws RpcError when none answers */
+async function reachableFirst<T extends { readonly reader: { checkpoint(): Promise<unknown> } }>(
+  nodes: readonly T[],
+): Promise<readonly T[]> {
+  let last: unknown = usageError('--endpoints names no node');
+  for (const node of nodes) {
+    try {
+      await node.reader.checkpoint();
+      return [node, ...nodes.filter((other) => other !== node)];
+    } catch (error) {
+      last = error;
+    }
+  }
+  throw last;
+}
+
+function codeOfReport({ verdict }: AuditReport): number {
+  switch (verdict) {
+    case 'intact':
+      return exitCodes.ok;
+    case 'damaged':
+      return exitCodes.verificationFailed;
+    case 'incomplete':
+      return exitCodes.notFullyChecked;
+  }
+}
+
+function reportJson(report: AuditReport) {
+  const { records } = report;
+  return {
+    verdict: report.verdict,
+    size: String(report.head.size),
+    root: hexOf(report.head.root),
+    publishedSize: String(report.published),
+    records: {
+      records: String(records.records),
+      certificates: String(records.certificates),
+      devices: String(records.devices),
+      period: records.period === null ? null : { from: utc(records.period.from), to: utc(records.period.to) },
+      byType: Object.fromEntries(
+        Object.entries(records.byType).map(([type, count]) => [type, String(count)]),
+      ),
+    },
+    recoveries: records.recoveries.map(recoveryJson),
+    alarming: records.alarming.map(({ leaf, type, node }) => ({ leafIndex: String(leaf), type, node })),
+    findings: report.findings.map((finding) => ({ ...finding })),
+  };
+}
+
+const verdictTexts: Readonly<Record<AuditReport['verdict'], string>> = {
+  intact: 'intact',
+  incomplete: 'could not be fully checked; what was there is in order',
+  damaged: 'DAMAGED',
+};
+
+const verdictText = ({ verdict, records }: AuditReport): string =>
+  verdict === 'incomplete' && records.records === 0
+    ? 'could not be checked: no record could be looked at'
+    : verdictTexts[verdict];
+
+function publishedText({ published, head }: AuditReport): string {
+  const further = head.size - published;
+  return `size ${published}${further > 0 ? `; later records that nobody has signed yet: ${further}` : ''}`;
+}
+
+function reportTable(report: AuditReport, own: readonly (readonly [string, string])[]): string {
+  const { period, recoveries, alarming } = report.records;
+  const fields = renderFields([
+    ['verdict', verdictText(report)],
+    ...own,
+    ['tree', `${report.head.size} leaves, root ${hexOf(report.head.root)}`],
+    ['period', period === null ? '-' : `${utc(period.from)} – ${utc(period.to)}`],
+    ['published', publishedText(report)],
+    ['certificates', `${report.records.certificates} verified, of ${report.records.devices} devices`],
+    ...recoveries.map((recovery) => ['recovery', recoveryText(recovery)] as const),
+    ...alarming.map(({ leaf, type, node }) => ['ask why', `${type} by ${node}, leaf ${leaf}`] as const),
+  ]);
+  if (report.findings.length === 0) return fields;
+  return `${fields}\n${renderTable(
+    [
+      { title: 'finding', value: ({ code }) => code },
+      { title: 'where', value: ({ where }) => where },
+      { title: 'detail', value: ({ detail }) => detail },
+    ],
+    report.findings,
+  )}`;
+}

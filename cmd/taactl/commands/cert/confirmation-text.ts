@@ -1,0 +1,34 @@
+/** Who confirmed the clock that measured, for a reader who has only the certificate. */
+
+import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
+
+export const confirmations: Readonly<Record<string, string>> = {
+  reference: 'a later sample of the reference',
+  peers: 'two later rounds among the nodes',
+};
+
+const peerWords = {
+  agree: 'a majority of the nodes agreed with the clock that measured',
+  disagree: 'the other nodes disagreed with the clock that measured',
+  unknown: 'too few other nodes answered to confirm the clock that measured',
+} as const;
+
+const anomalyWords = {
+  none: 'no monitor source contradicted the reference',
+  suspected: 'a monitor source found the reference wrong',
+  confirmed: 'the monitor sources found the reference wrong',
+} as const;
+
+/** Who confirmed the clock that measured, for a reader who has only the certificate. */
+export function confirmationFields({
+  clock,
+  confirmation,
+}: TimeAuditStatement): readonly (readonly [string, string])[] {
+  if (confirmation === null) return [['clock confirmed by', 'not stated']];
+  const anomaly = clock.unmonitored ? 'no monitor source was heard' : anomalyWords[confirmation.anomaly];
+  return [
+    ['clock confirmed by', confirmations[confirmation.by] ?? confirmation.by],
+    ['other nodes', peerWords[confirmation.peers]],
+    ['monitors', anomaly],
+  ];
+}

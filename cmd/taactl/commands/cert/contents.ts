@@ -1,0 +1,121 @@
+/** What a bracket or a doubts file holds, for `taactl cert show`. Nothing is verified here. */
+
+import { CborError } from '../../../../src/base/cbor.js';
+import { orNull } from '../../../../src/base/cbor-reader.js';
+import { builtinLeapTable, type LeapTable } from '../../../../src/time/leap-table.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { formatUtc } from '../../../../src/time/utc-label.js';
+import { doubtSentences } from '../../../../src/verify/answer/findings-words.js';
+import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
+import { integerOf, readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { decodeBracket, type Bracket } from '../../../../src/verify/moment/bracket.js';
+import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
+import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/verify/doubts/file.js';
+import { decodeDoubtList, readDoubtRootRecord } from '../../../../src/verify/doubts/lists.js';
+import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
+import { decodeReceipt, type ProvenLeaf } from '../../../../src/verify/log/receipt.js';
+import { readRestriction } from '../../../../src/verify/moment/restriction.js';
+import { decodeUnits } from '../../../../src/verify/moment/units.js';
+import { jsonOf } from '../../cli/answers.js';
+import { asFormat, readEvidenceFile, statementIn } from './files.js';
+import { auditText, doubtJson, subjectOf, type Fields } from './moment-text.js';
+import type { Json } from '../../cli/output/output.js';
+
+interface Contents {
+  readonly document: Readonly<Record<string, Json>>;
+  readonly fields: Fields;
+}
+
+/** Null if the file is neither a bracket nor a doubts file. @throws CliError usage when a part of it cannot be read */
+export function contentsOf(file: string): Contents | null {
+  const bytes = readEvidenceFile(file);
+  const bracket = orNull(() => decodeBracket(bytes));
+  return asFormat(`${file} is damaged`, () => {
+    if (bracket !== null) return listedBracket(bracket);
+    return isDoubtsFile(bytes) ? listedDoubts(doubtsIn(bytes)) : null;
+  });
+}
+
+type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete'>;
+
+function doubtsIn(file: Uint8Array): Listed {
+  const { record, common, own } = decodeDoubtsFile(file);
+  const root = readDoubtRootRecord(record.leaf);
+  const [everybody, { device, doubts }] = [decodeDoubtList(common.leaf), decodeDoubtList(own.leaf)];
+  if (root === null || device === null)
+    throw new CborError('outOfRange', 'doubts', 'it lacks its record or the list of a device');
+  const all = [...everybody.doubts, ...doubts].sort((a, b) => a.id - b.id);
+  return { device, doubts: all, asOf: root.time, complete: root.complete };
+}
+
+export function listedDoubts(
+  { device, doubts, asOf, complete }: Listed,
+  leapTable = builtinLeapTable,
+): Contents {
+  const date = formatUtc(asOf, leapTable);
+  const entries = doubts.map((doubt) => ['doubt', doubtSentences(doubt, leapTable).en] as const);
+  return {
+    document: {
+      kind: 'doubts',
+      device,
+      asOf: date,
+      complete,
+      doubts: doubts.map((doubt) => doubtJson(doubt, leapTable)),
+    },
+    fields: [
+      ['doubts file', `of ${device}, as known on ${date}`],
+      ['complete', complete ? 'yes' : 'no: doubts from before state machine version 7 are unknown'],
+      ...(entries.length === 0 ? [['doubts', 'none'] as const] : entries),
+    ],
+  };
+}
+
+function listedBracket({ checkpoint, receipts, records, units, doubts }: Bracket): Contents {
+  const statements = receipts.map((receipt) => statementIn(decodeReceipt(receipt).certificate).statement);
+  const leapTable = leapTableOf(statements);
+  const listed = records.map((record) => listedRecord(record, leapTable));
+  const subjects = (units === null ? [] : (decodeUnits(units.body) ?? [])).map(subjectOf);
+  const log = readCheckpoint(checkpoint)?.checkpoint;
+  const carried = doubts === undefined ? null : listedDoubts(doubtsIn(doubts), leapTable);
+  return {
+    document: {
+      kind: 'bracket',
+      checkpoint: log === undefined ? null : { origin: log.origin, size: String(log.size) },
+      statements: statements.map((statement) => jsonOf(statement)),
+      records: listed,
+      units: subjects,
+      doubtsFile: carried?.document ?? null,
+    },
+    fields: [
+      ['bracket', log === undefined ? 'with a damaged checkpoint' : `of ${log.origin}, size ${log.size}`],
+      ...statements.map((statement) => ['audit', auditText(statement)] as const),
+      ...listed.map(
+        ({ leaf, time, summary }) => ['record', `${leaf} of ${time ?? '-'}: ${summary}`] as const,
+      ),
+      ...subjects.map((subject) => ['time-stamping unit', subject] as const),
+      ...(carried?.fields ?? []),
+    ],
+  };
+}
+
+function listedRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
+  const time = integerOf(recordOf(leaf)?.get('time'));
+  const [measured, restriction] = [readMeasurementRecord(leaf), readRestriction(leaf, index)];
+  const summary = measured
+    ? `audit ${measured.sequence} of ${measured.device}, verdict ${measured.judgement.verdict}`
+    : restriction
+      ? `${restrictionKinds[restriction.kind]} ${restriction.device}: ${restriction.reason}`
+      : 'a record that does not belong into a bracket';
+  return {
+    leaf: index,
+    time: time === null ? null : formatUtc(taiNs(BigInt.asIntN(64, time)), leapTable),
+    summary,
+  };
+}
+
+const restrictionKinds = {
+  stopped: 'stop of',
+  released: 'release of',
+  keySuspended: 'suspended key of',
+  keyCompromised: 'stolen key of',
+} as const;

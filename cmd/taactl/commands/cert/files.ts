@@ -1,0 +1,119 @@
+/** The files that `taactl cert` takes: certificates, receipts, brackets, doubts files. A wrong kind is told as one, with the right one. */
+
+import { existsSync } from 'node:fs';
+import { join, parse } from 'node:path';
+import { withoutArmour } from '../../../../src/base/base64.js';
+import { CborError } from '../../../../src/base/cbor.js';
+import { DerError } from '../../../../src/base/der.js';
+import { CertificateError, type Certificate } from '../../../../src/base/x509.js';
+import { CmsError, readSignedData } from '../../../../src/verify/certificate/cms.js';
+import { decodeStatement, StatementError, type TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
+import { isSignedData } from '../../../../src/verify/file-kinds.js';
+import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
+import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import { usageError } from '../../cli/outcome.js';
+import { readFileOf } from '../../cli/trust.js';
+
+export { isBracket, isSignedData } from '../../../../src/verify/file-kinds.js';
+
+/** A file holds a certificate (DER), or a receipt bundle, which holds one. */
+export interface Given {
+  readonly certificate: Uint8Array | null;
+  readonly receipt: Uint8Array | null;
+}
+
+export const NO_EVIDENCE =
+  'is neither a certificate nor a receipt, and no bracket or doubts file that this version reads';
+
+const DER_SEQUENCE = 0x30;
+
+export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
+  withoutArmour(readFileOf(flag, file));
+
+/**
+ * The doubts files among the arguments, and that of --doubts. If neither names one, NAME.doubts and NAME.new.doubts beside each
+ * file are used, as `cert get` writes them: a script that was written before there were doubts then hears of them, too.
+ */
+export function doubtsFilesOf(
+  named: readonly string[],
+  option: string | undefined,
+): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
+  const given = named
+    .filter((name) => existsSync(name))
+    .map((name) => ({ name, bytes: readEvidenceFile(name) }))
+    .filter(({ bytes }) => isDoubtsFile(bytes));
+  const beside = named.flatMap((file) => {
+    const { dir, name } = parse(file);
+    return ['doubts', 'new.doubts']
+      .map((ending) => join(dir, `${name}.${ending}`))
+      .filter((one) => existsSync(one));
+  });
+  const further = option !== undefined ? [option] : given.length === 0 ? [...new Set(beside)] : [];
+  return [...given, ...further.map((name) => ({ name, bytes: readDoubtsFile(name) }))];
+}
+
+function readDoubtsFile(name: string): Uint8Array {
+  const bytes = readEvidenceFile(name, '--doubts');
+  if (isDoubtsFile(bytes)) return bytes;
+  throw usageError(
+    `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
+  );
+}
+
+export function readGiven(file: string): Given {
+  const bytes = readEvidenceFile(file);
+  return bytes[0] === DER_SEQUENCE
+    ? { certificate: bytes, receipt: null }
+    : { certificate: null, receipt: bytes };
+}
+
+/** @throws CborError when it is neither of the two */
+export const certificateIn = ({ certificate, receipt }: Given): Uint8Array =>
+  certificate ?? decodeReceipt(receipt ?? new Uint8Array(0)).certificate;
+
+/**
+ * Also with --receipt, FILE itself is verified: the receipt must be the one of this certificate.
+ * @throws CliError usage when a file is of the wrong kind, which says nothing about the evidence
+ */
+export function givenToVerify(file: string, receipt: string | undefined): Given {
+  const given = readGiven(file);
+  const certificate = asFormat(`FILE: ${file} ${NO_EVIDENCE}`, () => certificateIn(given));
+  if (given.certificate !== null && !isSignedData(certificate))
+    throw usageError(
+      `FILE: ${file} is no time-audit certificate; give the .p7m of the audit, or its receipt`,
+    );
+  if (receipt === undefined) return given;
+  const beside = readFileOf('--receipt', receipt);
+  if (isSignedData(withoutArmour(beside)))
+    throw usageError(`--receipt: ${receipt} is a certificate; were the two files exchanged?`);
+  asFormat(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
+  return { certificate, receipt: beside };
+}
+
+export interface ReadCertificate {
+  readonly der: Uint8Array;
+  readonly statement: TimeAuditStatement;
+  readonly signer: Certificate;
+}
+
+/** Without verifying it. Call it within `asFormat`. */
+export function statementIn(der: Uint8Array): ReadCertificate {
+  const { content, signer } = readSignedData(der);
+  return { der, statement: decodeStatement(content), signer };
+}
+
+/** @param otherwise begins the message @throws CliError usage when the bytes cannot be read */
+export function asFormat<T>(otherwise: string, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    const isFormat =
+      cause instanceof CborError ||
+      cause instanceof CmsError ||
+      cause instanceof DerError ||
+      cause instanceof StatementError ||
+      cause instanceof CertificateError;
+    if (!isFormat) throw cause;
+    throw usageError(`${otherwise}: ${cause.message}`, { cause });
+  }
+}

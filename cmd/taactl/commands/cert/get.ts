@@ -1,0 +1,176 @@
+/**
+ * `taactl cert get`: evidence of any age from the log, the certificate of one audit or the bracket around a moment, and with it the
+ * current doubts file of the device.
+ */
+
+import { existsSync } from 'node:fs';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import type { EvidenceSource, FetchedDoubts } from '../../../../src/auditor/evidence/source.js';
+import { describeRefusal } from '../../../../src/verify/answer/words.js';
+import { verifyGenesis } from '../../../../src/verify/genesis.js';
+import { isDoubtsFile, readQuestion, type Asked } from '../../../../src/verify/moment/index.js';
+import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import { readEvidenceFile } from './files.js';
+import { answerMoment, askedIn, finalFlag } from './verify.js';
+import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
+import { printAnswer, type Fields } from './moment-text.js';
+import { command, flag, needed, optional } from '../../cli/options.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { replaceFile } from '../../cli/output/output.js';
+import { deviceId, print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+import { readGenesisFile } from '../../cli/trust.js';
+
+interface Wanted extends GlobalFlags {
+  readonly device: string;
+  readonly out: string;
+  readonly dataDir?: string | undefined;
+  readonly final?: boolean | undefined;
+}
+
+export const getCommand = command(
+  'get <device> [sequence]',
+  'fetch evidence of any age with the doubts file: the certificate of one audit, or with --at or --token all about a moment',
+  (sub) =>
+    sub
+      .positional('device', deviceId)
+      .positional('sequence', { type: 'number', describe: 'number of the audit, from 1' })
+      .option('at', optional('instead of an audit: the audits around this time, 2026-11-24T12:00:00Z'))
+      .option(
+        'token',
+        optional('the same around the time at which this time-stamp token was made (RFC 3161)'),
+      )
+      .conflicts('at', 'token')
+      .option('doubts-only', flag('fetch only the current doubts file, for evidence that you have'))
+      .option('final', finalFlag)
+      .option('out', needed('writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket'))
+      .option('data-dir', optional('from a copied data directory, when no node runs any more')),
+  async (flags, session) => {
+    const { sequence } = flags;
+    const asked = askedIn(flags);
+    if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
+      throw usageError(
+        'give the number of an audit, or --at TIME or --token FILE for all about a moment, or --doubts-only',
+      );
+    if (flags.final && asked === null)
+      throw usageError('--final is for the answer about a moment; judge a receipt with taactl cert verify');
+    requireReplaceable(`${flags.out}.doubts`);
+    if (asked !== null) await getBracket(flags, session, asked);
+    else if (sequence !== undefined) await getReceipt(flags, session, sequence);
+    else await getDoubts(flags, session);
+  },
+);
+
+function requireNew(names: readonly string[]): void {
+  for (const name of names) if (existsSync(name)) throw usageError(`${name} exists; choose another --out`);
+}
+
+/** A doubts file is replaced by the next one, like a revocation list. Nothing else is overwritten. */
+function requireReplaceable(name: string): void {
+  if (existsSync(name) && !isDoubtsFile(readEvidenceFile(name, '--out'))) requireNew([name]);
+}
+
+async function withSource<T>(
+  flags: Wanted,
+  session: Session,
+  work: (source: EvidenceSource) => Promise<T>,
+): Promise<T> {
+  const { clusterSource, directorySource } = await import('../../../../src/auditor/evidence/source.js');
+  if (flags.dataDir !== undefined) {
+    const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+    return withDirectoryLog(flags.dataDir, (log) =>
+      work(directorySource(log, theDevice(log.devices, flags.device))),
+    );
+  }
+  // An unknown device is refused at once; the whole log would be read for it.
+  return withConnection(flags, session, async (connected) =>
+    work(clusterSource(connected.connection, await deviceNamed(connected, flags.device))),
+  );
+}
+
+/** A file that knows more stays, and the new one is written beside it. @returns what to print, and the file that stayed */
+async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts, genesisFile: Uint8Array) {
+  if (!doubts.ok) {
+    const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
+    return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
+  }
+  const { knowsMore } = await import('../../../../src/auditor/evidence/source.js');
+  const usual = `${out}.doubts`;
+  const held = existsSync(usual) ? [readEvidenceFile(usual, '--out')] : [];
+  const kept = held.filter((file) => knowsMore(file, doubts.file, genesisFile));
+  const name = kept.length === 0 ? usual : `${out}.new.doubts`;
+  requireReplaceable(name);
+  await replaceFile(name, doubts.file, 0o644);
+  const remark =
+    kept.length === 0
+      ? ''
+      : `; ${usual} is kept, because it is newer or has a doubt that this one lacks. Pass on both`;
+  const fields: Fields = [['doubts file', `${name}${remark}`]];
+  return { fields, document: { doubts: name }, kept };
+}
+
+async function getDoubts(flags: Wanted, session: Session): Promise<void> {
+  const [doubts, genesisFile] = await withSource(
+    flags,
+    session,
+    async (source) => [await source.doubts(), await source.genesisFile()] as const,
+  );
+  if (!doubts.ok) throw doubts.error ?? new CliError(exitCodes.failed, 'NO_DOUBTS_FILE', doubts.message);
+  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
+  print(session, flags, document, () => renderFields(fields));
+}
+
+async function getReceipt(flags: Wanted, session: Session, sequence: number): Promise<void> {
+  if (!Number.isSafeInteger(sequence) || sequence < 1) throw usageError('SEQUENCE is a whole number from 1');
+  const names = { receipt: `${flags.out}.receipt`, certificate: `${flags.out}.p7m` };
+  requireNew(Object.values(names));
+  const [receipt, doubts, genesisFile] = await withSource(
+    flags,
+    session,
+    async (source) =>
+      [await source.receipt(sequence), await source.doubts(), await source.genesisFile()] as const,
+  );
+  const { writeTogether } = await import('../../../../src/operator/new-files.js');
+  writeTogether([
+    { file: names.receipt, contents: receipt },
+    { file: names.certificate, contents: decodeReceipt(receipt).certificate },
+  ]);
+  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
+  print(session, flags, { ...names, ...document }, () => renderFields([...Object.entries(names), ...fields]));
+}
+
+async function getBracket(flags: Wanted, session: Session, asked: Asked): Promise<void> {
+  const file = `${flags.out}.bracket`;
+  requireNew([file]);
+  const question = readQuestion(asked);
+  if ('ok' in question) {
+    if (!question.codes.includes('TOKEN_ALTERED')) throw usageError(`--token: ${question.message}`);
+    const document = { verified: false, reasons: question.codes, answer: 'altered', covered: false };
+    printAnswer(session, flags, describeRefusal(question), document, [['bracket', 'not written']]);
+    session.exitCode = exitCodes.verificationFailed;
+    return;
+  }
+  const given = resolveFlags(flags, session).genesis;
+  const { evidenceOfMoment } = await import('../../../../src/auditor/evidence/source.js');
+  const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(flags, session, (source) =>
+    evidenceOfMoment(source, asked, question.when),
+  );
+  const { writeTogether } = await import('../../../../src/operator/new-files.js');
+  writeTogether([{ file, contents: bracket }]);
+  const { document, fields, kept } = await writeDoubts(flags, fetched, genesisFile);
+  // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
+  const { genesis, hash } =
+    given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
+  answerMoment(
+    { flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined },
+    [...files, ...kept],
+    asked,
+    {
+      name,
+      inLog,
+      fields: [['bracket', file], ...fields],
+      document: { bracket: file, ...document },
+    },
+  );
+}

@@ -1,0 +1,185 @@
+/** `taactl cert …`: time-audit certificates: show what one states, fetch its receipt, verify both offline. */
+
+import { posixLabel } from '../../../../src/base/calendar.js';
+import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
+import type { LaterKnown } from '../../../../src/auditor/evidence/later-known.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import type { Findings } from '../../../../src/verify/answer/findings.js';
+import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
+import type { Line } from '../../../../src/verify/answer/text.js';
+import { describeFindings } from '../../../../src/verify/answer/words.js';
+import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
+import { verifyGenesis } from '../../../../src/verify/genesis.js';
+import { jsonOf } from '../../cli/answers.js';
+import { contentsOf } from './contents.js';
+import {
+  asFormat,
+  certificateIn,
+  NO_EVIDENCE,
+  readGiven,
+  statementIn,
+  type ReadCertificate,
+} from './files.js';
+import { exportFiles } from './export.js';
+import { getCommand } from './get.js';
+import { pageCommand } from './page.js';
+import { verifyCommand } from './verify.js';
+import { factJson, factTable } from '../clock/history.js';
+import { confirmationFields, confirmations } from './confirmation-text.js';
+import { formatNs } from '../../cli/durations.js';
+import { deviceNamed } from '../../cli/device-lookup.js';
+import { findingsJson, lineFields, printFirstLine } from './moment-text.js';
+import { readGenesisFile } from '../../cli/trust.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
+import type { Json } from '../../cli/output/output.js';
+import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { fieldsOf, renderFields } from '../../cli/output/table.js';
+import { command, flag, group, needed, optional } from '../../cli/options.js';
+
+// ---- show ----------------------------------------------------------------------------------------------------------
+
+const show = command(
+  'show <file>',
+  'what a certificate, receipt, bracket or doubts file holds, without verifying it',
+  (sub) =>
+    sub
+      .positional('file', needed('certificate, receipt, bracket or doubts file'))
+      .option(
+        'later',
+        flag(
+          'ask the cluster whether the certificate is in doubt, how it was confirmed, and for corrections',
+        ),
+      )
+      .option(
+        'export',
+        optional('instead of showing it, write EXPORT.p7m and EXPORT.pem, which OpenSSL verifies'),
+      ),
+  async (flags, session) => {
+    const contents = contentsOf(flags.file);
+    if (contents !== null) {
+      if (flags.later || flags.export !== undefined)
+        throw usageError(
+          `--later and --export take one certificate or receipt, and ${flags.file} is neither`,
+        );
+      print(session, flags, { verified: false, ...contents.document }, () =>
+        renderFields([...contents.fields, ['verified', 'no: taactl cert verify does that']]),
+      );
+      return;
+    }
+    if (flags.export !== undefined) {
+      await exportFiles(flags, session, readStatement(flags.file), flags.export);
+      return;
+    }
+    const { statement, signer } = readStatement(flags.file);
+    const later = flags.later ? await askedLater(flags, session, statement) : null;
+    const document: Json = {
+      verified: false,
+      statement: jsonOf(statement),
+      signer: {
+        identity: signer.uris.join(', '),
+        serial: signer.serial.toString(16),
+        notBefore: posixLabel(signer.notBefore),
+        notAfter: posixLabel(signer.notAfter),
+        algorithm: signer.signatureAlgorithm,
+      },
+    };
+    if (later === null) {
+      print(session, flags, document, () => statementTable(statement, document));
+      return;
+    }
+    const { confirmedBy, corrections, findings } = later;
+    const leapTable = leapTableOf([statement]);
+    const words = describeFindings(findings, statement.audited.device, later.name, leapTable);
+    const beside = {
+      ...document,
+      later: {
+        confirmedBy,
+        corrections: corrections.map(factJson),
+        inDoubt: findings.standing.length > 0 || (findings.state === 'current' ? false : null),
+        findings: findingsJson(findings, leapTable),
+      },
+    };
+    if (words.headline !== null) {
+      printFirstLine(session, flags, words.headline);
+      session.exitCode = exitCodes.notFullyChecked;
+    }
+    print(
+      session,
+      flags,
+      beside,
+      () => `${statementTable(statement, document)}\n${laterTable(later, words.lines)}`,
+    );
+  },
+);
+
+interface Later extends LaterKnown {
+  readonly name: string;
+  readonly findings: Findings;
+  /** Why the cluster gave no doubts file. */
+  readonly lack: string | null;
+}
+
+async function askedLater(
+  flags: GlobalFlags,
+  session: Session,
+  statement: TimeAuditStatement,
+): Promise<Later> {
+  const { serial, audited, sequence, auditor, measuredAt } = statement;
+  const { device } = audited;
+  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { laterKnown, laterFindings } = await import('../../../../src/auditor/evidence/later-known.js');
+  const { clusterSource, currentDoubts } = await import('../../../../src/auditor/evidence/source.js');
+  const given = resolveFlags(flags, session).genesis;
+  return withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    const source = clusterSource(connection, await deviceNamed(connected, device));
+    const certified = { serial, device, sequence, node: auditor.node, measuredAt: measuredAt.earliest };
+    const known = await laterKnown(new LogReader(connection), certified);
+    const theirs = verifyGenesis(await source.genesisFile(), nodeVerifier);
+    const doubts = await currentDoubts(source, theirs.genesis);
+    const { genesis } = given === undefined ? theirs : readGenesisFile(given);
+    const findings = laterFindings(statement, doubts, trustOfGenesis(genesis));
+    return { ...known, name: source.name, findings, lack: doubts.fetched.ok ? null : doubts.fetched.message };
+  });
+}
+
+/** Shown below the statement, which stays as it was signed. */
+function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly Line[]): string {
+  const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
+  const head = renderFields([
+    ['confirmed by', confirmed],
+    ...lineFields(doubts),
+    ...(lack === null ? [] : [['doubts file', `none. ${lack}`] as const]),
+    [
+      'corrections',
+      corrections.length === 0 ? 'none yet' : `${corrections.length} (they change no certificate)`,
+    ],
+  ]);
+  return corrections.length === 0 ? head : `${head}\n${factTable(corrections)}`;
+}
+
+const readStatement = (file: string): ReadCertificate =>
+  asFormat(`${file} ${NO_EVIDENCE}`, () => statementIn(certificateIn(readGiven(file))));
+
+function statementTable(statement: TimeAuditStatement, document: Json): string {
+  const { result, limits, verdict, measuredAt, source } = statement;
+  const head = renderFields([
+    ['verdict', verdict],
+    [
+      'TSA - UTC',
+      `${formatNs(result.offset, true)}, in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ±${formatNs(limits.offset)}`,
+    ],
+    ['measured', measuredAt.utc],
+    ['traceable to', source.name],
+    ...confirmationFields(statement),
+    ['verified', 'no: taactl cert verify does that'],
+  ]);
+  return `${head}\n${renderFields(fieldsOf(document, ''))}`;
+}
+
+export const certCommands = group('cert', 'time-audit certificates', 'show, verify, get, page', [
+  show,
+  verifyCommand,
+  getCommand,
+  pageCommand,
+]);

@@ -1,0 +1,147 @@
+/** Prints an answer of src/verify/answer: for people with the answer as the first line, for programs as a document. */
+
+import { X509Certificate } from 'node:crypto';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { safeText } from '../../../../src/base/safe-text.js';
+import type { LeapTable } from '../../../../src/time/leap-table.js';
+import { formatUtc } from '../../../../src/time/utc-label.js';
+import type { Judged } from '../../../../src/verify/answer/answer.js';
+import type { Findings } from '../../../../src/verify/answer/findings.js';
+import type { Line } from '../../../../src/verify/answer/text.js';
+import type { AnswerWords } from '../../../../src/verify/answer/words.js';
+import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
+import { widestLimit } from '../../../../src/verify/moment/facts.js';
+import type { JudgedMoment } from '../../../../src/verify/moment/index.js';
+import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
+import { jsonOf } from '../../cli/answers.js';
+import { formatNs } from '../../cli/durations.js';
+import type { Json } from '../../cli/output/output.js';
+import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+
+export type Fields = readonly (readonly [name: string, value: string])[];
+
+/** Pages keep a number and its unit together with a no-break space, which grep would not find. */
+const plain = (text: string): string => safeText(text).replaceAll('\u00a0', ' ');
+
+export const firstLine = ({ title, scope }: AnswerWords): string =>
+  plain(scope === null ? title.en : `${title.en} ${scope.en}`);
+
+export const lineFields = (lines: readonly Line[]): Fields =>
+  lines.map(({ field, label, text, exact }) => [
+    field ?? label.en,
+    plain(exact === undefined ? text.en : `${text.en} ${exact}`),
+  ]);
+
+/** Select Graphic Rendition of ECMA-48: green, yellow and red. */
+const colours = { good: 32, doubt: 33, bad: 31 } as const;
+
+/** Writes the answer before the rest of the output, unless that is for a program. */
+export function printFirstLine(
+  { stdout, environment }: Session,
+  flags: GlobalFlags,
+  words: AnswerWords,
+): void {
+  if (flags.output === 'json' || flags.output === 'yaml') return;
+  const hasColour = stdout.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb';
+  const line = firstLine(words);
+  stdout.write(hasColour ? `\x1b[1;${colours[words.tone]}m${line}\x1b[0m\n\n` : `${line}\n\n`);
+}
+
+/** @param fields what follows the lines of the answer */
+export function printAnswer(
+  session: Session,
+  flags: GlobalFlags,
+  words: AnswerWords,
+  document: Readonly<Record<string, Json>>,
+  fields: Fields,
+): void {
+  printFirstLine(session, flags, words);
+  print(session, flags, { ...document, summary: firstLine(words) }, () =>
+    renderFields([...lineFields(words.lines), ...fields]),
+  );
+}
+
+export function auditFields({ before, after, inForce }: JudgedMoment): Fields {
+  return [
+    ...(inForce === null || inForce === before
+      ? []
+      : [['permission', auditText(inForce.statement)] as const]),
+    ...(before === null ? [] : [['audit before', auditText(before.statement)] as const]),
+    ...(after === null ? [] : [['audit after', auditText(after.statement)] as const]),
+  ];
+}
+
+export function auditText(statement: TimeAuditStatement): string {
+  const { sequence, audited, measuredAt, auditor, result, limits } = statement;
+  const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
+  return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
+}
+
+/** In one line, as OpenSSL reads it. Certificates of other authorities may hold what it cannot. */
+export function subjectOf(der: Uint8Array): string {
+  try {
+    return new X509Certificate(der).subject.replaceAll('\n', ', ');
+  } catch {
+    return 'a certificate whose subject cannot be read';
+  }
+}
+
+export const answerJson = ({ answer, covered, missing, knownAt, device, doubts, leapTable }: Judged) => ({
+  answer,
+  covered,
+  missing,
+  knownAt: formatUtc(knownAt, leapTable),
+  device,
+  findings: findingsJson(doubts, leapTable),
+});
+
+export const findingsJson = ({ state, asOf, standing, lifted }: Findings, leapTable: LeapTable): Json => ({
+  state,
+  asOf: asOf === null ? null : formatUtc(asOf, leapTable),
+  doubts: standing.map((doubt) => doubtJson(doubt, leapTable)),
+  lifted: lifted.map((doubt) => doubtJson(doubt, leapTable)),
+});
+
+export function doubtJson(doubt: Doubt, leapTable: LeapTable): Json {
+  const { id, cause, node, key, reported, amendment } = doubt;
+  const period = ({ since, until }: DoubtPeriod) => ({
+    since: since === null ? null : formatUtc(since, leapTable),
+    until: formatUtc(until, leapTable),
+  });
+  return {
+    id,
+    cause,
+    node,
+    key: key === null ? null : hexOf(key),
+    ...period(doubt),
+    reported: formatUtc(reported, leapTable),
+    amendment: amendment && {
+      ...amendment,
+      time: formatUtc(amendment.time, leapTable),
+      original: period(amendment.original),
+    },
+  };
+}
+
+/** For programs: the answers with their reasons, and the audits by number. */
+export const momentJson = (judged: JudgedMoment): Json => {
+  const { covered, moment, clock, issuing, signer, before, after, inForce, failure } = judged;
+  return {
+    covered,
+    earliest: formatUtc(moment.earliest, judged.leapTable),
+    latest: formatUtc(moment.latest, judged.leapTable),
+    clock: jsonOf(clock),
+    issuing: jsonOf(issuing),
+    signer:
+      signer?.registered === true
+        ? { registered: true, subject: subjectOf(signer.unit.der), sha256: hexOf(sha256(signer.unit.der)) }
+        : jsonOf(signer),
+    inForce: inForce?.statement.sequence ?? null,
+    limitNs: clock.vouched ? String(widestLimit(before, clock.by === 'bracket' ? after : null)) : null,
+    before: before?.statement.sequence ?? null,
+    after: after?.statement.sequence ?? null,
+    failure: jsonOf(failure),
+  };
+};

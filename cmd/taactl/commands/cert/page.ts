@@ -1,0 +1,20 @@
+/** `taactl cert page`: `taactl cert verify` for whoever has a browser and nothing of ours. */
+
+import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { command, optional } from '../../cli/options.js';
+import { printFields } from '../../cli/settings.js';
+
+export const pageCommand = command(
+  'page',
+  'write one HTML file that verifies certificates in a browser, offline, in English and Japanese',
+  (sub) => sub.option('out', { ...optional('the file'), default: 'verify.html' }),
+  async (flags, session) => {
+    const { verifyPage } = await import('../../../../src/public/pages.js');
+    const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+    const contents = bytesOf(verifyPage());
+    refuseExisting([flags.out]);
+    writeTogether([{ file: flags.out, contents }]);
+    printFields(session, flags, { file: flags.out, sha256: hexOf(sha256(contents)) });
+  },
+);

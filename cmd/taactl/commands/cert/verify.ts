@@ -1,0 +1,256 @@
+/**
+ * `taactl cert verify`: whether evidence is genuine, and what it answers about a certificate or a moment. The two are kept apart: a
+ * genuine certificate says nothing about a time for which it does not vouch, nor about what was found out later.
+ */
+
+import { hexOf } from '../../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import { answerOfRefusal, type Judged } from '../../../../src/verify/answer/answer.js';
+import { judgeCertificate } from '../../../../src/verify/answer/certificate.js';
+import { typedMoment } from '../../../../src/verify/answer/leap-seconds.js';
+import type { Refusal } from '../../../../src/verify/answer/refusal-words.js';
+import { describeCertificate, describeMoment, describeRefusal } from '../../../../src/verify/answer/words.js';
+import {
+  trustOfGenesis,
+  verifyCertificateBundle,
+  type VerifiedBundle,
+} from '../../../../src/verify/certificate/bundle.js';
+import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
+import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
+import type { Genesis } from '../../../../src/verify/genesis.js';
+import { isDoubtsFile, judgeMoment, type Asked } from '../../../../src/verify/moment/index.js';
+import { jsonOf } from '../../cli/answers.js';
+import { listedDoubts } from './contents.js';
+import { doubtsFilesOf, givenToVerify, isBracket, readEvidenceFile } from './files.js';
+import { confirmationFields } from './confirmation-text.js';
+import { formatNs, parseInstant } from '../../cli/durations.js';
+import { answerJson, auditFields, momentJson, printAnswer, type Fields } from './moment-text.js';
+import { command, flag, needed, optional } from '../../cli/options.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
+import type { Json } from '../../cli/output/output.js';
+import { recoveryJson, recoveryText } from '../recovery/answers.js';
+import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+
+export const finalFlag = flag(
+  'exit with 6 unless the answer is yes; without it a provisional answer exits with 0',
+);
+
+export const verifyCommand = command(
+  'verify <file> [next]',
+  'verify evidence offline, against a genesis: a certificate with its receipt, or what it says about a moment',
+  (sub) =>
+    sub
+      .positional('file', needed('certificate, receipt, doubts file, or the bracket of taactl cert get --at'))
+      .positional('next', optional('receipt of another audit of the same device, or its doubts file'))
+      .option('receipt', optional('the receipt of the certificate'))
+      .option('doubts', optional('the doubts file of the device; by default NAME.doubts beside FILE'))
+      .option('at', optional('was the clock vouched for then, and might the TSA issue? 2026-11-24T12:00:00Z'))
+      .option(
+        'token',
+        optional('the same for when this time-stamp token was made (RFC 3161), and who signed it'),
+      )
+      .option('final', finalFlag)
+      .conflicts('at', 'token'),
+  (flags, session) => {
+    const genesisFile = required(resolveFlags(flags, session), 'genesis', 'all trust starts from it');
+    const asked = askedIn(flags);
+    const { genesis, hash } = readGenesisFile(genesisFile);
+    const run: Run = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
+    const named = flags.next === undefined ? [flags.file] : [flags.file, flags.next];
+    const [file, next] = named.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
+    if (file === undefined) {
+      if (asked !== null || named.length > 1 || flags.final)
+        throw usageError(
+          'a doubts file alone answers nothing; give a receipt or bracket of the device with it',
+        );
+      verifyDoubtsFile(run, readEvidenceFile(flags.file));
+      return;
+    }
+    const doubts = doubtsFilesOf(
+      flags.receipt === undefined ? named : [...named, flags.receipt],
+      flags.doubts,
+    );
+    const used = doubts.map(({ name }) => ['doubts file', name] as const);
+    const lists = doubts.map(({ bytes }) => bytes);
+    if (next === undefined && flags.token === undefined && !isBracket(readEvidenceFile(file))) {
+      const { certificate, receipt } = givenToVerify(file, flags.receipt);
+      const audit = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
+      if (!audit.ok) refused(run, audit);
+      else if (asked === null) answerCertificate(run, audit, lists, used);
+      else answerMoment(run, [receipt ?? NOTHING, ...lists], asked, detailsOf(audit, used));
+      return;
+    }
+    if (asked === null)
+      throw usageError('give --at TIME or --token FILE: several audits answer for a moment');
+    const evidence = [evidenceIn(file, flags.receipt), ...(next === undefined ? [] : [evidenceIn(next)])];
+    answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {} });
+  },
+);
+
+/** One verification: who is told, and what is trusted. */
+export interface Run {
+  readonly flags: GlobalFlags & { readonly final?: boolean | undefined };
+  readonly session: Session;
+  readonly genesis: Genesis;
+  readonly hash: string;
+  /** The genesis came with the evidence, from those whose word is to be verified. */
+  readonly isTheirs: boolean;
+}
+
+/** What is printed beside the answer. */
+export interface Details {
+  readonly fields: Fields;
+  readonly document: Readonly<Record<string, Json>>;
+  /** The name of the device in the register. */
+  readonly name?: string;
+  /** Doubts that the log shows and no file proves. */
+  readonly inLog?: readonly Doubt[];
+}
+
+/** The moment that the flags name, or null. */
+export function askedIn({
+  at,
+  token,
+}: {
+  readonly at?: string | undefined;
+  readonly token?: string | undefined;
+}): Asked | null {
+  // With the limit of a document, so that a whole PDF is named as one.
+  if (token !== undefined) return { token: readFileOf('--token', token, fileKinds.document) };
+  return at === undefined ? null : typedMoment(at, (text) => parseInstant('--at', text));
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** A certificate alone proves nothing about the log; what counts is its receipt. */
+function evidenceIn(name: string, receipt?: string): Uint8Array {
+  const bytes = readEvidenceFile(name);
+  return isBracket(bytes) ? bytes : (givenToVerify(name, receipt).receipt ?? NOTHING);
+}
+
+/** Prints what the evidence says of the moment. */
+export function answerMoment(run: Run, files: readonly Uint8Array[], asked: Asked, details: Details): void {
+  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog);
+  if (!judged.ok) {
+    refused(run, judged, details);
+    return;
+  }
+  const document = { ...details.document, ...verifiedJson(run, judged), moment: momentJson(judged) };
+  const fields = [...auditFields(judged), ...details.fields, ...trustFields(run)];
+  printAnswer(run.session, run.flags, describeMoment(judged, details.name), document, fields);
+  conclude(run, judged);
+}
+
+function answerCertificate(
+  run: Run,
+  audit: VerifiedBundle,
+  doubts: readonly Uint8Array[],
+  used: Fields,
+): void {
+  const judged = judgeCertificate(audit, doubts, trustOfGenesis(run.genesis), nodeVerifier);
+  if (!judged.ok) {
+    refused(run, judged, { fields: used, document: {} });
+    return;
+  }
+  const { document, fields } = detailsOf(audit, used);
+  printAnswer(
+    run.session,
+    run.flags,
+    describeCertificate(judged),
+    { ...document, ...verifiedJson(run, judged) },
+    [...fields, ...trustFields(run)],
+  );
+  conclude(run, judged);
+}
+
+function verifyDoubtsFile(run: Run, file: Uint8Array): void {
+  const verified = verifyDoubts(file, trustOfGenesis(run.genesis), nodeVerifier);
+  if (!verified.ok) {
+    refused(run, verified);
+    return;
+  }
+  const { document, fields } = listedDoubts(verified);
+  print(run.session, run.flags, { ...document, ...verifiedJson(run) }, () =>
+    renderFields([...fields, ...trustFields(run)]),
+  );
+}
+
+const verifiedJson = ({ genesis, hash, isTheirs }: Run, judged?: Judged) => ({
+  verified: true,
+  reasons: [],
+  ...(judged && answerJson(judged)),
+  laboratory: genesis.lab,
+  trustedGenesis: hash,
+  genesisIsTheirs: isTheirs,
+});
+
+function trustFields({ genesis, hash, isTheirs }: Run): Fields {
+  const laboratory = genesis.lab ? ', of a laboratory: no proof of traceability to UTC(NICT)' : '';
+  return [
+    ['verified', `yes${laboratory}${isTheirs ? ', if the genesis below is the right one' : ''}`],
+    [
+      'genesis',
+      `${hash}${isTheirs ? '; given with the evidence: compare it with the hash that you know' : ''}`,
+    ],
+  ];
+}
+
+function conclude({ flags, session }: Run, { answer }: Judged): void {
+  if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
+  else if (answer !== 'yes' && (answer !== 'provisional' || flags.final === true))
+    session.exitCode = exitCodes.notFullyChecked;
+}
+
+function refused({ flags, session, hash }: Run, refusal: Refusal, details?: Details): void {
+  const { codes, message } = refusal;
+  if (codes.some((code) => code === 'NO_SUCH_SECOND')) throw usageError(`--at: ${message}`);
+  const answer = answerOfRefusal(codes);
+  const document = { verified: false, reasons: codes, message, answer, covered: false, trustedGenesis: hash };
+  printAnswer(session, flags, describeRefusal(refusal), { ...details?.document, ...document }, [
+    ['verified', 'NO'],
+    ['reasons', codes.join(', ')],
+    ['because', message],
+    ...(details?.fields ?? []),
+    ['genesis', hash],
+  ]);
+  session.exitCode = answer === 'notShown' ? exitCodes.notFullyChecked : exitCodes.verificationFailed;
+}
+
+const detailsOf = (audit: VerifiedBundle, used: Fields): Details => ({
+  document: documentOf(audit),
+  fields: [
+    ...fieldsOf(audit),
+    ...audit.recoveries.map((recovery) => ['recovery', recoveryText(recovery)] as const),
+    ...used,
+  ],
+});
+
+const documentOf = ({ statement, checkpoint, lines, recoveries }: VerifiedBundle) => ({
+  statement: jsonOf(statement),
+  checkpoint: {
+    origin: checkpoint.origin,
+    size: String(checkpoint.size),
+    root: hexOf(checkpoint.root),
+  },
+  cosignedBy: lines.plain,
+  timestampedBy: lines.timestamped.map(({ node, seconds }): Json => ({
+    node,
+    posixSeconds: String(seconds),
+  })),
+  recoveries: recoveries.map(recoveryJson),
+});
+
+const fieldsOf = ({ statement, checkpoint, lines }: VerifiedBundle): Fields => [
+  ['verdict', statement.verdict],
+  ['device', `${statement.audited.device}, audit ${statement.sequence}`],
+  ['TSA - UTC', `[${formatNs(statement.result.low, true)}, ${formatNs(statement.result.high, true)}]`],
+  ['measured', statement.measuredAt.utc],
+  ['evidence', `from ${statement.validity.from.utc} until ${statement.validity.to.utc}`],
+  ['issued by', `${statement.auditor.node} at ${statement.auditor.site}`],
+  ...confirmationFields(statement),
+  ['traceable to', statement.source.name],
+  ['log', `${checkpoint.origin}, size ${checkpoint.size}, cosigned by ${lines.plain.join(', ')}`],
+];

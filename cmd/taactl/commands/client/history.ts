@@ -1,0 +1,223 @@
+/** `taactl client history`: the past audits of one device, for people who have to answer for them. */
+
+import { concernTitle } from '../../../../src/authority/concerns/titles.js';
+import { doubtsOfAudit } from '../../../../src/history/audit-doubts.js';
+import { instantOf, reasonOf, resultOf, results, type AuditRow } from '../../../../src/history/audit-row.js';
+import { csvOf } from '../../../../src/base/csv.js';
+import { taiFromDate } from '../../../../src/time/leap-table.js';
+import { taiNs, type TaiNs } from '../../../../src/time/types.js';
+import { formatJstOf, formatUtcOf } from '../../../../src/time/utc-label.js';
+import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
+import type { PastAuditQuestion } from '../../../../src/auditor/evidence/past.js';
+import type { Connection } from '../../../../src/operator/connection.js';
+import type { ListedDoubts } from '../../../../src/operator/doubts.js';
+import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
+import { dataDir, tellOfReading, type LogFlags } from '../audit/index.js';
+import { warnOfOtherLabels } from '../clock/answers.js';
+import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
+import { utc } from '../../cli/durations.js';
+import { periodOf, periodOptions } from '../../cli/period.js';
+import type { Json } from '../../cli/output/output.js';
+import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
+import { renderTable, type Column } from '../../cli/output/table.js';
+import { command, flag } from '../../cli/options.js';
+
+const DAY = 86_400_000_000_000n;
+
+const DOUBTS_UNKNOWN =
+  'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter).';
+
+interface Audit extends AuditRow {
+  /** Those in force about its certificate. */
+  readonly doubts: readonly Doubt[];
+}
+
+export const historyCommand = command(
+  'history <device>',
+  'its past audits, with offset, limit and outcome; by default those of the last 24 hours',
+  (sub) =>
+    periodOptions(sub.positional('device', deviceId))
+      .option('failed', flag('only those without a certificate: failed, inconclusive, voided'))
+      .option('csv', flag('the table for a spreadsheet'))
+      .option('json', flag('the same as --output json'))
+      .option('data-dir', dataDir),
+  async (flags, session) => {
+    const now = taiFromDate(Date.now());
+    const given = periodOf(flags, now);
+    const to = given.to ?? now;
+    const from = given.from ?? taiNs(to - DAY);
+    const question = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
+    const { device, rows, known } = await (flags.dataDir === undefined
+      ? fromCluster(flags, session, question)
+      : fromDirectory(flags.dataDir, session, question));
+    const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
+    const areDoubtsKnown = known?.complete === true;
+    if (flags.csv) {
+      if (!areDoubtsKnown) session.stderr.write(`taactl: ${DOUBTS_UNKNOWN}\n`);
+      session.stdout.write(csvOfAudits(device, audits));
+      return;
+    }
+    const output = flags.json ? 'json' : flags.output;
+    print(session, { ...flags, output }, documentOf(device, { from, to }, audits, areDoubtsKnown), () =>
+      [
+        `${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`,
+        auditTable(audits),
+        ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
+      ].join('\n'),
+    );
+  },
+);
+
+interface Found {
+  /** Its id. The question names the device as the person typed it. */
+  readonly device: string;
+  readonly rows: readonly AuditRow[];
+  readonly known: ListedDoubts | null;
+}
+
+const fromCluster = (flags: LogFlags, session: Session, question: PastAuditQuestion): Promise<Found> =>
+  withConnection(flags, session, async (connected) => {
+    const { connection } = connected;
+    const { listDoubts } = await import('../../../../src/operator/doubts.js');
+    await connection.askNewest();
+    await warnOfOtherLabels(connected, session);
+    const { device } = await deviceNamed(connected, question.device);
+    const rows = await auditsAt(connection, session, { ...question, device });
+    return { device, rows, known: await listDoubts(connection) };
+  });
+
+async function auditsAt(
+  connection: Connection,
+  session: Session,
+  question: PastAuditQuestion,
+): Promise<readonly AuditRow[]> {
+  // A subscriber depends on the history of a node: it cannot read the log instead.
+  if (connection.isOfSubscriber) {
+    const { OwnLog } = await import('../../../../src/operator/own-log.js');
+    return new OwnLog(connection, question.device).audits(question);
+  }
+  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { pastAudits } = await import('../../../../src/auditor/evidence/past.js');
+  return pastAudits(new LogReader(connection), question, () => tellOfReading(session));
+}
+
+async function fromDirectory(path: string, session: Session, question: PastAuditQuestion): Promise<Found> {
+  const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+  const { pastAudits } = await import('../../../../src/auditor/evidence/past.js');
+  const { DOUBTS_VERSION } = await import('../../../../src/verify/doubts/causes.js');
+  return withDirectoryLog(path, async (log) => {
+    const { device } = theDevice(log.devices, question.device);
+    const rows = await pastAudits(log, { ...question, device }, () => tellOfReading(session));
+    const { doubts, unknownUntil } = log.authority.doubts();
+    const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
+    return { device, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
+  });
+}
+
+const shownResult = (audit: Audit): string => (audit.doubts.length > 0 ? 'in doubt' : resultOf(audit));
+
+const summaryOf = (audits: readonly Audit[]): string => {
+  const counts = [...results, 'in doubt'].map((result) => {
+    const count = audits.filter((audit) => shownResult(audit) === result).length;
+    return count === 0 ? '' : `, ${count} ${result}`;
+  });
+  return `${audits.length} ${audits.length === 1 ? 'audit' : 'audits'}${counts.join('')}`;
+};
+
+/** To the microsecond; the exact values stand in the JSON. */
+const msOf = (ns: bigint): number => Math.round(Number(ns) / 1_000) / 1_000;
+
+const signedMs = (ns: bigint): string => `${ns > 0n ? '+' : ''}${msOf(ns).toFixed(3)}`;
+
+/** The middle of what was found, and how far the truth may be from it. */
+const offsetOf = ({ found }: AuditRow): { readonly offset: bigint; readonly uncertainty: bigint } | null =>
+  found && { offset: (found.low + found.high) / 2n, uncertainty: (found.high - found.low + 1n) / 2n };
+
+const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.taiMinusUtc });
+
+/** `2026-12-31T23:59:60.123456789Z` as people write it, to the second. */
+const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
+
+const columns: readonly Column<Audit>[] = [
+  { title: 'time (UTC)', detail: true, value: (row) => readableLabel(formatUtcOf(labelled(row))) },
+  { title: 'time (JST)', value: (row) => readableLabel(formatJstOf(labelled(row))) },
+  { title: 'result', value: shownResult },
+  {
+    title: 'TSA - UTC (ms)',
+    value: (row) => signedOrNone(offsetOf(row)?.offset),
+    right: true,
+  },
+  {
+    title: '± (ms)',
+    value: (row) => msText(offsetOf(row)?.uncertainty),
+    right: true,
+  },
+  { title: 'limit (ms)', detail: true, value: ({ limit }) => String(msOf(limit)), right: true },
+  { title: 'audit', detail: true, value: ({ sequence }) => String(sequence), right: true },
+  { title: 'node', detail: true, value: ({ node }) => node },
+  { title: 'reason', value: (row) => row.doubts.map(({ id }) => `doubt ${id}`).join(', ') || reasonOf(row) },
+];
+
+const signedOrNone = (ns: bigint | undefined): string => (ns === undefined ? '-' : signedMs(ns));
+const msText = (ns: bigint | undefined): string => (ns === undefined ? '-' : msOf(ns).toFixed(3));
+
+const doubtText = ({ id, cause, since, until, reported }: Doubt): string =>
+  `doubt ${id}: ${concernTitle({ kind: 'doubt', cause }, 'en')}; from ${since === null ? 'an unknown time' : utc(since)} to ${utc(until)}, reported at ${utc(reported)}\n`;
+
+/** With the meaning of every reason and doubt that occurs. */
+function auditTable(audits: readonly Audit[]): string {
+  if (audits.length === 0) return '';
+  const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
+  const meanings = [
+    ...reasons.map((reason) => `${reason}: ${reasonInfo(reason).meaning}\n`),
+    ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
+  ];
+  return [renderTable(columns, audits), ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
+}
+
+const csvOfAudits = (device: string, audits: readonly Audit[]): string =>
+  csvOf([
+    ['device', ...columns.map(({ title }) => title), 'certificate (leaf)'],
+    ...audits.map((row) => [
+      device,
+      ...columns.map(({ value }) => value(row)),
+      row.end?.kind === 'certified' ? String(row.end.leaf) : '',
+    ]),
+  ]);
+
+/** Plain numbers for reading, and beside them the exact values as decimal strings. */
+const documentOf = (
+  device: string,
+  { from, to }: { readonly from: TaiNs; readonly to: TaiNs },
+  audits: readonly Audit[],
+  doubtsKnown: boolean,
+): Json => ({ device, from: utc(from), to: utc(to), doubtsKnown, audits: audits.map(auditJson) });
+
+function auditJson(row: Audit): Json {
+  const { found, end } = row;
+  const difference = offsetOf(row);
+  return {
+    sequence: row.sequence,
+    utc: formatUtcOf(labelled(row)),
+    jst: formatJstOf(labelled(row)),
+    result: resultOf(row),
+    inDoubt: row.doubts.length > 0,
+    doubts: row.doubts.map(({ id }) => String(id)),
+    verdict: row.verdict,
+    reason: reasonOf(row),
+    offsetMs: difference && msOf(difference.offset),
+    uncertaintyMs: difference && msOf(difference.uncertainty),
+    limitMs: msOf(row.limit),
+    lowNs: found && found.low.toString(),
+    highNs: found && found.high.toString(),
+    limitNs: row.limit.toString(),
+    earliestTaiNs: found && found.earliest.toString(),
+    latestTaiNs: found && found.latest.toString(),
+    node: row.node,
+    policyVersion: row.policyVersion,
+    leafIndex: String(row.leaf),
+    certificateLeafIndex: end?.kind === 'certified' ? String(end.leaf) : null,
+    recordedTaiNs: row.recorded.toString(),
+    endedTaiNs: end && end.recorded.toString(),
+  };
+}

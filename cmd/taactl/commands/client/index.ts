@@ -1,0 +1,165 @@
+/** `taactl client …`: the audited devices. Commands that change something are signed with the key of the person. */
+
+import type { Argv } from 'yargs';
+import type { Order } from '../../../../src/authority/orders/index.js';
+import type { AuditPolicy } from '../../../../src/authority/model.js';
+import type { DurNs } from '../../../../src/time/types.js';
+import { readNamedFile } from '../../../../src/files/named-file.js';
+import type { Details } from '../../../../src/operator/ordering.js';
+import { keyCommands } from './keys.js';
+import { historyCommand } from './history.js';
+import { listCommand, showCommand } from './list.js';
+import { parseDuration } from '../../cli/durations.js';
+import { usageError } from '../../cli/outcome.js';
+import { submitOrder } from '../../order/submit.js';
+import { unitCommands } from './units.js';
+import { requireHarmlessFor } from '../policy/gaps.js';
+import { deviceId } from '../../cli/settings.js';
+import { command, flag, group, needed, optional, reason, type Command, withDryRun } from '../../cli/options.js';
+
+const lengths = {
+  limit: 'limit',
+  interval: 'interval',
+  maxDelay: 'max-delay',
+  certificateLife: 'certificate-life',
+  lease: 'lease',
+  voidAfter: 'void-after',
+} as const satisfies Record<keyof AuditPolicy, string>;
+
+const register = command(
+  'register',
+  'register a device with its key',
+  (sub) =>
+    withPolicy(withDryRun(sub))
+      .option('client-cert', optional("PEM file with the device's certificate"))
+      .option('identity', optional('taa://<cluster>/client/<name>, with --public-key'))
+      .option('public-key', optional("PEM file with the device's public key"))
+      .option('subscriber', needed('opaque id of the subscriber'))
+      .option(
+        'details',
+        optional(
+          'file to keep beside the log, at most 512 KiB; it can never be erased, so it must not name people',
+        ),
+      )
+      .conflicts('client-cert', ['identity', 'public-key']),
+  async (flags, session) => {
+    const policy = policyFlags(flags);
+    const { identity, spki } = await deviceKey(flags);
+    const details = flags.details === undefined ? null : await detailsIn(flags.details);
+    const act: Order = {
+      command: 'registerClient',
+      subscriber: flags.subscriber,
+      identity,
+      spki,
+      policy,
+      details: details?.hash ?? null,
+    };
+    await submitOrder(flags, session, act, details, async (connected) => {
+      await requireHarmlessFor(connected, null, policy);
+      return [];
+    });
+  },
+);
+
+/** Values that are not given follow the policy of the cluster. */
+const withPolicy = <T>(cli: Argv<T>) =>
+  cli
+    .option('limit', optional('audit limit, e.g. 500ms'))
+    .option('interval', optional('time between two audits'))
+    .option('max-delay', optional('longest acceptable round trip'))
+    .option('certificate-life', optional('evidence validity of a certificate'))
+    .option('lease', optional('how long a pass permits issuing'))
+    .option('void-after', optional('when an uncertified measurement is given up'));
+
+const setPolicy = command(
+  'set-policy <device>',
+  "order a device's exceptions from the cluster policy; they replace all earlier ones",
+  (sub) =>
+    withPolicy(withDryRun(sub).positional('device', deviceId)).option(
+      'none',
+      flag('no exceptions: the cluster policy applies as a whole'),
+    ),
+  async (flags, session) => {
+    const { device, none } = flags;
+    const policy = policyFlags(flags);
+    if ((Object.keys(policy).length === 0) !== none)
+      throw usageError('give at least one exception, e.g. --limit 250ms, or --none');
+    await submitOrder(
+      flags,
+      session,
+      { command: 'setDevicePolicy', device, policy },
+      null,
+      async (connected) => {
+        await requireHarmlessFor(connected, device, policy);
+        return [];
+      },
+    );
+  },
+);
+
+function policyFlags(flags: Readonly<Record<string, unknown>>): Partial<AuditPolicy> {
+  const given = Object.entries(lengths).flatMap(([key, flag]): [string, DurNs][] => {
+    const value = flags[flag];
+    return typeof value === 'string' ? [[key, parseDuration(`--${flag}`, value)]] : [];
+  });
+  return Object.fromEntries(given);
+}
+
+async function deviceKey(flags: {
+  readonly clientCert?: string | undefined;
+  readonly identity?: string | undefined;
+  readonly publicKey?: string | undefined;
+}): Promise<{ readonly identity: string; readonly spki: Uint8Array }> {
+  const { formatIdentity, parseIdentity } = await import('../../../../src/verify/identity.js');
+  if (flags.clientCert !== undefined) {
+    const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+    const { certificate, identity } = readCertificateFile(flags.clientCert);
+    return { identity: formatIdentity(identity), spki: certificate.spki };
+  }
+  if (flags.identity === undefined || flags.publicKey === undefined) {
+    throw usageError('give --client-cert FILE, or --identity URI with --public-key FILE');
+  }
+  parseIdentity(flags.identity);
+  const { publicKeyIn } = await import('../../../../src/operator/issuing.js');
+  return { identity: flags.identity, spki: publicKeyIn(flags.publicKey) };
+}
+
+async function detailsIn(file: string): Promise<Details> {
+  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+  const { MAX_DETAILS } = await import('../../../../src/authority/file-rules.js');
+  return detailsOf(
+    new Uint8Array(readNamedFile(file, { name: 'a file kept beside the log', most: MAX_DETAILS })),
+  );
+}
+
+function order(
+  name: 'stop' | 'release' | 'deregister',
+  command: 'stopClient' | 'releaseClient' | 'deregisterClient',
+  describe: string,
+): Command {
+  return (cli, session) =>
+    cli.command(
+      `${name} <device>`,
+      describe,
+      (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
+      (flags) => submitOrder(flags, session, { command, device: flags.device, reason: flags.reason }),
+    );
+}
+
+export const clientCommands = group(
+  'client',
+  'the audited devices (TSA clocks)',
+  'register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, stop, release',
+  [
+    register,
+    listCommand,
+    showCommand,
+    historyCommand,
+    setPolicy,
+    ...keyCommands,
+    ...unitCommands,
+    order('stop', 'stopClient', 'order a device to stop issuing'),
+    order('release', 'releaseClient', 'lift the stop order of a device'),
+    order('deregister', 'deregisterClient', 'take back the registration of a device that was never measured'),
+  ],
+);

@@ -1,0 +1,93 @@
+/**
+ * `taactl client add-key`, `suspend-key`, `restore-key`: the keys of a device. Add the new key before you suspend the old
+ * one: a device without a key is not audited. A suspended key can be restored; one that somebody else may have cannot.
+ */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { fingerprintOf } from '../../cli/answers.js';
+import { clientsOf } from './list.js';
+import { deviceNamed } from '../../cli/device-lookup.js';
+import { submitOrder } from '../../order/submit.js';
+import { usageError } from '../../cli/outcome.js';
+import { deviceId } from '../../cli/settings.js';
+import type { Connected } from '../../cli/settings.js';
+import { command, needed, reason, type Command, withDryRun } from '../../cli/options.js';
+
+const add = command(
+  'add-key <certificate>',
+  'register an additional key of a device',
+  (sub) =>
+    withDryRun(sub).positional(
+      'certificate',
+      needed("PEM certificate over the new key, for the device's identity"),
+    ),
+  (flags, session) => submitOrder(flags, session, (connected) => additionOf(connected, flags.certificate)),
+);
+
+async function additionOf(connected: Connected, file: string): Promise<Order> {
+  const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+  const { formatIdentity } = await import('../../../../src/verify/identity.js');
+  const { certificate, identity } = readCertificateFile(file);
+  const uri = formatIdentity(identity);
+  const client = (await clientsOf(connected, '')).find((each) => each.identity === uri);
+  if (client === undefined) {
+    throw usageError(
+      `${file}: no device is registered as ${uri}; its first key comes with taactl client register`,
+    );
+  }
+  return { command: 'addCredential', device: client.device, spki: certificate.spki };
+}
+
+function judge(verb: string, command: 'suspendCredential' | 'restoreCredential', says: string): Command {
+  return (cli, session) =>
+    cli.command(
+      `${verb} <device> <sha256>`,
+      says,
+      (sub) =>
+        withDryRun(sub)
+          .positional('device', deviceId)
+          .positional('sha256', needed('of the key, as client show tells it; the first 8 digits or more'))
+          .option('reason', reason)
+          .option('compromised', {
+            type: 'boolean',
+            default: false,
+            describe: 'with suspend-key: somebody else may have the key; it is refused for ever',
+            hidden: command === 'restoreCredential',
+          })
+          .check(
+            ({ sha256 }) =>
+              /^[0-9a-f]{8,64}$/.test(sha256) ||
+              'a key is named by 8 to 64 hexadecimal digits (taactl client show)',
+          ),
+      (flags) =>
+        submitOrder(flags, session, async (connected) => {
+          const { device, compromised } = flags;
+          if (compromised && command === 'restoreCredential')
+            throw usageError(
+              'a compromised key is never restored; register a new one (taactl client add-key)',
+            );
+          const spki = await keyOf(connected, device, flags.sha256);
+          return { command: compromised ? 'revokeCredential' : command, device, spki, reason: flags.reason };
+        }),
+    );
+}
+
+async function keyOf(connected: Connected, device: string, digits: string): Promise<Uint8Array> {
+  const { keys } = await deviceNamed(connected, device);
+  const [found, another] = keys.filter(({ spki }) => fingerprintOf(spki).startsWith(digits));
+  if (found !== undefined && another === undefined) return found.spki;
+  const many = found === undefined ? 'no key' : 'more than one key';
+  throw usageError(
+    `${device} has ${many} whose SHA-256 begins with ${digits}; taactl client show lists them`,
+  );
+}
+
+export const keyCommands: readonly Command[] = [
+  add,
+  judge(
+    'suspend-key',
+    'suspendCredential',
+    'order that a key of a device is no longer accepted, effective at once',
+  ),
+  judge('restore-key', 'restoreCredential', 'order that a suspended key of a device is accepted again'),
+];

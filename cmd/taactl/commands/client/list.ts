@@ -1,0 +1,214 @@
+/** `taactl client list` and `show`: the audited devices as the cluster knows them. */
+
+import type { AuditPolicy__Output } from '../../../../src/wire/gen/taa/v1/AuditPolicy.js';
+import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { deviceOf } from '../../../../src/console/routes/devices.js';
+import { survey } from '../../../../src/console/routes/survey.js';
+import {
+  deviceAdvice,
+  deviceWords,
+  isTroubled,
+  troubledStates,
+  type Device,
+} from '../../../../src/console/view/devices.js';
+import { span } from '../../../../src/console/view/format.js';
+import { textOf } from '../../../../src/console/view/html.js';
+import { readUnitCertificate } from '../../../../src/verify/time-stamp-token.js';
+import { fingerprintOf, jsonOf, word } from '../../cli/answers.js';
+import { unitsOf } from './units.js';
+import { nameOf } from '../../../../src/operator/device-name.js';
+import { deviceNamed } from '../../cli/device-lookup.js';
+import { formatNs, formatSpan } from '../../cli/durations.js';
+import { subjectOf } from '../cert/moment-text.js';
+import type { Json } from '../../cli/output/output.js';
+import { deviceId, print, withConnection, type Connected } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { command } from '../../cli/options.js';
+
+/** @param device its id; empty: all. What a person typed goes through `deviceNamed` */
+export async function clientsOf(
+  { connection }: Connected,
+  device: string,
+): Promise<readonly Client__Output[]> {
+  await connection.askNewest();
+  const { value } = await connection.call('ListClients', { device });
+  return value.clients;
+}
+
+/** A device with the nodes that have a session with it; each node only knows its own sessions. */
+export interface ListedClient extends Client__Output {
+  readonly connectedTo: readonly string[];
+}
+
+/** @param typed how a person names one device; empty: all */
+export async function listedClients(connected: Connected, typed: string): Promise<readonly ListedClient[]> {
+  const one = typed === '' ? null : await deviceNamed(connected, typed);
+  const clients = one === null ? await clientsOf(connected, '') : [one];
+  const answers = await connected.connection.callAll('ListClients', { device: one?.device ?? '' });
+  const isAt = (id: string) => (answer: (typeof answers)[number]) =>
+    'value' in answer && answer.value.clients.some((client) => client.device === id && client.connected);
+  return clients.map((client) => ({
+    ...client,
+    connectedTo: answers.filter(isAt(client.device)).map(({ node }) => node),
+  }));
+}
+
+/** With what its last audits, keys and restrictions mean now, judged as on the console. */
+interface JudgedClient extends ListedClient {
+  readonly judged: Device;
+}
+
+async function judgedClients(connected: Connected, typed: string): Promise<readonly JudgedClient[]> {
+  const [present, clients] = await Promise.all([
+    survey(connected.connection),
+    listedClients(connected, typed),
+  ]);
+  return clients.map((client) => ({ ...client, judged: deviceOf(client, present) }));
+}
+
+export const listCommand = command(
+  'list',
+  'all devices',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const clients = await judgedClients(connected, '');
+      print(
+        session,
+        flags,
+        { clients: clients.map(documentOf) },
+        () =>
+          renderTable<JudgedClient>(
+            [
+              { title: 'device', value: (row) => row.device },
+              { title: 'subscriber', detail: true, value: (row) => row.subscriber },
+              { title: 'identity', value: (row) => row.identity, short: nameOf },
+              { title: 'state', value: stateOf },
+              { title: 'connected to', detail: true, value: connectedTo },
+              { title: 'audit no.', detail: true, value: (row) => row.lastSequence, right: true },
+              { title: 'last audit', value: auditAge, right: true },
+              { title: 'last verdict', value: (row) => word(row.lastVerdict) ?? '-' },
+              { title: 'TSA - UTC(NICT)', value: lastInterval },
+            ],
+            clients,
+          ) + adviceFor(clients, connected),
+      );
+    }),
+);
+
+/** Keys are shown by their hash, with which they are suspended and restored. */
+const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: JudgedClient) => ({
+  ...(jsonOf(client) as Readonly<Record<string, Json>>),
+  state: judged.state,
+  lastAuditAgeSeconds: judged.auditAgeS === null ? null : Math.floor(judged.auditAgeS),
+  keys: keys.map(({ spki, suspended, compromised }) => ({
+    keySha256: fingerprintOf(spki),
+    suspended,
+    compromised,
+  })),
+});
+
+/** A certificate of a time-stamping unit, as it is named and told apart. */
+export function unitOf(der: Uint8Array): {
+  readonly subject: string;
+  readonly sha256: string;
+  readonly until: string;
+} {
+  const read = readUnitCertificate(der);
+  return {
+    subject: subjectOf(der),
+    sha256: hexOf(sha256(der)),
+    until: read === null ? '-' : posixLabel(read.notAfter),
+  };
+}
+
+function stateOf({ judged: { state }, stopAcknowledged }: JudgedClient): string {
+  if (!isTroubled(state)) return 'active';
+  return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceWords.en[state].toLowerCase();
+}
+
+function auditAge({ judged: { auditAgeS }, lastSequence }: JudgedClient): string {
+  if (auditAgeS === null) return lastSequence === '0' ? 'never' : '-';
+  return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
+}
+
+/** One paragraph for each state that occurs and needs somebody. */
+const adviceFor = (clients: readonly JudgedClient[], { connection }: Connected): string =>
+  troubledStates
+    .filter((state) => clients.some(({ judged }) => judged.state === state))
+    .map(
+      (state) =>
+        `\n${deviceWords.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
+    )
+    .join('');
+
+const connectedTo = (client: ListedClient): string => client.connectedTo.join(', ') || '-';
+
+const lastInterval = (client: Client__Output): string =>
+  word(client.lastVerdict) === null
+    ? '-'
+    : `[${formatNs(BigInt(client.lastLowNs), true)}, ${formatNs(BigInt(client.lastHighNs), true)}]`;
+
+export const showCommand = command(
+  'show <device>',
+  'one device with its policy',
+  (sub) => sub.positional('device', deviceId),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      for (const client of await judgedClients(connected, flags.device)) {
+        const units = (await unitsOf(connected, client.units)).map(unitOf);
+        print(
+          session,
+          flags,
+          { ...documentOf(client), timeStampingUnits: units },
+          () => clientFields(client, units) + adviceFor([client], connected),
+        );
+      }
+    }),
+);
+
+function clientFields(client: JudgedClient, units: readonly ReturnType<typeof unitOf>[]): string {
+  const { policy, keys } = client;
+  return renderFields([
+    ['device', client.device],
+    ['subscriber', client.subscriber],
+    ['identity', client.identity],
+    ['state', stateOf(client)],
+    ...(client.stopped ? ([['stop order', `leaf ${client.stopOrder}: ${client.stopReason}`]] as const) : []),
+    ['connected to', connectedTo(client)],
+    ['last audit', client.lastSequence],
+    ['audited', auditAge(client)],
+    ['last verdict', word(client.lastVerdict) ?? '-'],
+    ['TSA - UTC(NICT)', lastInterval(client)],
+    ...auditFields(policy),
+    ...keys.map(
+      ({ spki, suspended, compromised }) =>
+        [
+          'key (SHA-256)',
+          `${fingerprintOf(spki)}${compromised ? ' compromised, for ever' : suspended ? ' suspended' : ''}`,
+        ] as const,
+    ),
+    ...units.map(
+      ({ subject, sha256: hash, until }) =>
+        ['time-stamping unit', `${subject}, until ${until} (SHA-256 ${hash})`] as const,
+    ),
+  ]);
+}
+
+/** How a device is audited. */
+export const auditFields = (
+  policy: AuditPolicy__Output | null,
+): readonly (readonly [name: string, value: string])[] =>
+  policy === null
+    ? []
+    : [
+        ['limit', `±${formatNs(BigInt(policy.limitNs))}`],
+        ['interval', formatSpan(BigInt(policy.intervalNs))],
+        ['maximum delay', formatNs(BigInt(policy.maxDelayNs))],
+        ['certificate life', formatSpan(BigInt(policy.certificateLifeNs))],
+        ['lease', formatSpan(BigInt(policy.leaseNs))],
+        ['void after', formatSpan(BigInt(policy.voidAfterNs))],
+      ];

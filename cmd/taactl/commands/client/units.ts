@@ -1,0 +1,127 @@
+/**
+ * `taactl client add-unit`, `remove-unit`: the certificates of a device's time-stamping units. They tie a time-stamp to the
+ * device. Register the next certificate before it is used, and keep the old one until nobody asks about its time-stamps
+ * between two audits any more. One certificate may serve several devices, as in a shared HSM.
+ */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import type { Details } from '../../../../src/operator/ordering.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { readUnitCertificate, type UnitCertificate } from '../../../../src/verify/time-stamp-token.js';
+import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
+import { decodeUnits, encodeUnits, MAX_UNITS, type Units } from '../../../../src/verify/moment/units.js';
+import { deviceNamed } from '../../cli/device-lookup.js';
+import { submitOrder } from '../../order/submit.js';
+import { usageError } from '../../cli/outcome.js';
+import { deviceId, type Connected, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { readFileOf } from '../../cli/trust.js';
+import { needed, type Command, withDryRun } from '../../cli/options.js';
+
+export const unitCommands: readonly Command[] = [
+  (cli, session) =>
+    cli.command(
+      'add-unit <device> <certificates..>',
+      'register certificates of time-stamping units, so that time-stamps can be tied to the device',
+      (sub) =>
+        withDryRun(sub).positional('device', deviceId).positional('certificates', {
+          type: 'string',
+          array: true,
+          demandOption: true,
+          describe: 'certificate files of the units, PEM or DER',
+        }),
+      async (flags) => {
+        const added = flags.certificates.flatMap((file) => {
+          const units = certificatesIn(file);
+          for (const { spki } of units) warnOfKey(session, file, spki);
+          return units.map(({ der }) => der);
+        });
+        await submitChange(flags, session, flags.device, (known) => [
+          ...known,
+          ...added.filter((one) => !known.some((other) => equalBytes(one, other))),
+        ]);
+      },
+    ),
+  (cli, session) =>
+    cli.command(
+      'remove-unit <device> <sha256>',
+      'order that a time-stamping unit no longer issues for the device',
+      (sub) =>
+        withDryRun(sub)
+          .positional('device', deviceId)
+          .positional(
+            'sha256',
+            needed('of the certificate, as client show tells it; the first 8 digits or more'),
+          ),
+      async (flags) => {
+        const digits = flags.sha256.toLowerCase();
+        if (!/^[0-9a-f]{8,64}$/.test(digits))
+          throw usageError('a certificate is named by 8 to 64 hexadecimal digits (taactl client show)');
+        await submitChange(flags, session, flags.device, (known) => {
+          const others = known.filter((one) => !hexOf(sha256(one)).startsWith(digits));
+          if (others.length === known.length - 1) return others;
+          throw usageError(
+            `${flags.device} has ${others.length === known.length ? 'no' : 'more than one'} time-stamping unit whose SHA-256 begins with ${digits}; taactl client show lists them`,
+          );
+        });
+      },
+    ),
+];
+
+/** The unit is registered all the same: the TSA chose its key, and other verifiers may rely on it. */
+function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
+  const algorithm = unjudgedKey(spki);
+  if (algorithm === null) return;
+  stderr.write(
+    `taactl: warning: ${file} has a key of the type ${algorithm}. Time-stamp tokens of this unit will be answered with ` +
+      '"not judged: this algorithm"; RSA from 2,048 bits and ECDSA on P-256, P-384 or P-521 are judged\n',
+  );
+}
+
+/** All certificates in a file, as OpenSSL and Windows write them. */
+function certificatesIn(file: string): readonly UnitCertificate[] {
+  const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
+  const text = Buffer.from(bytes).toString('latin1');
+  const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
+  const found =
+    blocks.length === 0 ? [bytes] : blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'));
+  return found.map((der) => {
+    const unit = readUnitCertificate(new Uint8Array(der));
+    if (unit !== null) return unit;
+    throw usageError(
+      `${file} is no certificate in PEM or DER; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
+    );
+  });
+}
+
+async function submitChange(
+  flags: GlobalFlags,
+  session: Session,
+  device: string,
+  change: (known: Units) => Units,
+): Promise<void> {
+  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+  let details: Details | null = null;
+  const act = async (connected: Connected): Promise<Order> => {
+    const client = await deviceNamed(connected, device);
+    const units = change(await unitsOf(connected, client.units));
+    if (units.length > MAX_UNITS)
+      throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
+    details = units.length === 0 ? null : detailsOf(encodeUnits(units));
+    return {
+      command: 'registerUnits',
+      device: client.device,
+      replaces: client.units.length === 0 ? null : new Uint8Array(client.units),
+      details: details === null ? null : details.hash,
+    };
+  };
+  await submitOrder(flags, session, act, () => details);
+}
+
+/** The certificates behind the hash that a device has. */
+export async function unitsOf({ connection }: Connected, hash: Uint8Array): Promise<Units> {
+  if (hash.length === 0) return [];
+  const { value } = await connection.call('GetBody', { hash });
+  return decodeUnits(new Uint8Array(value.body)) ?? [];
+}

@@ -1,0 +1,224 @@
+/** `taactl clock history` and `plot`: what the log says of the clocks over a period. */
+
+import { writeFileSync } from 'node:fs';
+import type { Argv } from 'yargs';
+import { taiFromDate } from '../../../../src/time/leap-table.js';
+import { taiNs, type TaiNs } from '../../../../src/time/types.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import type { ClockHistoryFact, Period } from '../../../../src/auditor/clock-charts/history.js';
+import { warnOfOtherLabels } from './answers.js';
+import { formatNs, formatPs, parseDuration, parseInstant, readable, utc } from '../../cli/durations.js';
+import { usageError } from '../../cli/outcome.js';
+import type { Json } from '../../cli/output/output.js';
+import { print, printFields, withConnection, type Connected, type Session } from '../../cli/settings.js';
+import { renderTable } from '../../cli/output/table.js';
+import { command, needed, optional } from '../../cli/options.js';
+
+const kinds = ['comparison', 'transition', 'anomaly', 'leap', 'run', 'correction'] as const;
+
+const periodOptions = <T>(sub: Argv<T>) =>
+  sub
+    .option('since', {
+      type: 'string',
+      default: '24h',
+      describe: 'length of the period up to the newest record',
+    })
+    .option(
+      'from',
+      optional(
+        'beginning of the period, e.g. 2026-11-24 or 2026-11-24T12:00:00+09:00 (UTC without a zone), instead of --since',
+      ),
+    )
+    .option('to', optional('end of the period, not included; default: the newest record'));
+
+export const historyCommand = command(
+  'history',
+  'what the log says of the clocks: comparisons, state changes, anomalies, leap seconds, restarts, later corrections',
+  (sub) =>
+    periodOptions(sub)
+      .option('node', optional('only this node'))
+      .option('kind', { choices: kinds, describe: 'only this kind of fact' }),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { node, kind } = flags;
+      let isOnRecord = false as boolean;
+      const { period, facts } = await history(connected, session, flags, (fact) => {
+        const isOfNode = node === undefined || fact.node === node || isOf(fact, node);
+        isOnRecord ||= isOfNode;
+        return isOfNode && (kind === undefined || fact.kind === kind);
+      });
+      if (node !== undefined && !isOnRecord) await requireMember(connected, node);
+      const document = {
+        fromTaiNs: period.from.toString(),
+        toTaiNs: period.to.toString(),
+        facts: facts.map(factJson),
+      };
+      print(session, flags, document, () => factTable(facts));
+    }),
+);
+
+export const plotCommand = command(
+  'plot',
+  'draw offset, bound, limits and state of one clock over a period',
+  (sub) =>
+    periodOptions(sub)
+      .option('svg', needed('file to write'))
+      .option('node', optional('whose clock; default: the first endpoint')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const node = flags.node ?? connected.connection.nodes[0]?.endpoint.node ?? '';
+      const { period, facts } = await history(connected, session, flags, (fact) => fact.node === node);
+      if (facts.length === 0) await requireMember(connected, node);
+      const { value } = await connected.connection.call('GetClock', {});
+      const { clockPlot } = await import('../../../../src/auditor/clock-charts/plot.js');
+      const drawing = clockPlot({
+        cluster: connected.connection.cluster,
+        node,
+        sourceName: value.sourceName,
+        period,
+        facts,
+        syncLimitNs: BigInt(value.syncLimitNs),
+        holdLimitNs: BigInt(value.holdLimitNs),
+      });
+      writeFileSync(flags.svg, drawing);
+      const document = {
+        file: flags.svg,
+        node,
+        from: utc(period.from),
+        to: utc(period.to),
+        facts: facts.length,
+        withoutTime: facts.filter(({ time }) => time === null).length,
+      };
+      printFields(session, flags, document);
+    }),
+);
+
+/**
+ * A node that has left the cluster is still in the log; a name that never was a member's is a typing mistake.
+ * @throws CliError usage
+ */
+async function requireMember({ connection }: Connected, name: string): Promise<void> {
+  const { value } = await connection.call('GetStatus', {});
+  const members = value.nodes.map(({ node }) => node);
+  if (members.includes(name)) return;
+  throw usageError(
+    `--node: ${name} is no member, and nothing of it is on record in this period; the members are ${members.join(', ')}`,
+  );
+}
+
+const isOf = (fact: ClockHistoryFact, node: string): boolean =>
+  fact.kind === 'correction' && fact.of === node;
+
+const utcOrNull = (tai: TaiNs | null): string | null => (tai === null ? null : utc(tai));
+
+interface PeriodFlags {
+  readonly since: string;
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+}
+
+async function history(
+  connected: Connected,
+  session: Session,
+  flags: PeriodFlags,
+  isWanted: (fact: ClockHistoryFact) => boolean,
+): Promise<{ readonly period: Period; readonly facts: readonly ClockHistoryFact[] }> {
+  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { newestTime, readClockHistory } = await import('../../../../src/auditor/clock-charts/history.js');
+  await connected.connection.askNewest();
+  await warnOfOtherLabels(connected, session);
+  const reader = new LogReader(connected.connection);
+  // The newest record belongs to the period that ends with it. A cluster without a record has no time yet.
+  const to =
+    flags.to === undefined
+      ? taiNs(((await newestTime(reader)) ?? taiFromDate(Date.now())) + 1n)
+      : parseInstant('--to', flags.to);
+  const from =
+    flags.from === undefined
+      ? taiNs(to - parseDuration('--since', flags.since))
+      : parseInstant('--from', flags.from);
+  if (from >= to) throw usageError('the period ends before it begins; check --from and --to');
+  const period = { from, to };
+  return { period, facts: await readClockHistory(reader, period, isWanted) };
+}
+
+/** 64-bit numbers as decimal strings; leaves and counts too, as everywhere. */
+export function factJson(fact: ClockHistoryFact): Json {
+  return {
+    utc: utcOrNull(fact.time),
+    ...Object.fromEntries(
+      Object.entries(fact).map(([key, value]): [string, Json] => [
+        key,
+        typeof value === 'bigint' || typeof value === 'number' ? value.toString() : (value as Json),
+      ]),
+    ),
+  };
+}
+
+export const factTable = (facts: readonly ClockHistoryFact[]): string =>
+  renderTable<ClockHistoryFact>(
+    [
+      { title: 'leaf', value: ({ leaf }) => String(leaf), right: true },
+      { title: 'time (UTC)', value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known' },
+      { title: 'node', value: ({ node }) => node },
+      { title: 'what', value: whatOf },
+      { title: 'says', value: (fact) => `${readable(saysOf(fact))}${lateness(fact)}` },
+    ],
+    facts,
+  );
+
+function lateness({ delayed, committed, time }: ClockHistoryFact): string {
+  if (!delayed) return '';
+  // The time of a cluster without a quorum stands still: the record may bear an earlier one than what it tells of.
+  const isAfter = committed !== null && (time === null || committed >= time);
+  return `; DELAYED: nobody could commit it then${isAfter ? `, on record since ${utc(committed).slice(0, 23)}` : ''}`;
+}
+
+function whatOf(fact: ClockHistoryFact): string {
+  switch (fact.kind) {
+    case 'comparison':
+      return fact.role === 'reference' ? 'TAA - reference' : 'TAA - monitor';
+    case 'leap':
+      return `leap ${fact.phase}`;
+    case 'correction':
+      return fact.what;
+    case 'run':
+      return 'node';
+    case 'transition':
+    case 'anomaly':
+      return fact.kind;
+  }
+}
+
+function saysOf(fact: ClockHistoryFact): string {
+  switch (fact.kind) {
+    case 'comparison': {
+      const level = fact.level === 'ok' ? '' : ` ${fact.level.toUpperCase()}`;
+      const bound = fact.halfWidthNs === null ? '' : `, bound ±${formatNs(fact.halfWidthNs)}`;
+      return `${formatNs(fact.offsetNs, true)} ±${formatNs(fact.uncertaintyNs)} against ${fact.source}, ${fact.state}${bound}${level}`;
+    }
+    case 'transition':
+      return [`${fact.from} to ${fact.to}, epoch ${fact.epoch}`, fact.reason, fact.detail]
+        .filter((part) => part !== '')
+        .join(': ');
+    case 'anomaly':
+      return `${fact.code}${fact.source === '' ? '' : ` (${fact.source})`}: ${fact.detail}`;
+    case 'run':
+      return fact.ended === '' ? fact.phase : `${fact.phase}; the process before it ended ${fact.ended}`;
+    case 'leap': {
+      if (fact.midnight === null) return fact.says;
+      const change = fact.change === null ? 'IN DOUBT what happens' : wordsOf(fact.change);
+      return `${change} before ${utc(fact.midnight).slice(0, 10)}: ${fact.says}`;
+    }
+    case 'correction': {
+      const spread = fact.spreadPs === null ? '' : ` ±${formatPs(fact.spreadPs)}`;
+      const when = `${posixLabel(Number(fact.fromPosix))}${fact.toPosix === fact.fromPosix ? '' : ` to ${posixLabel(Number(fact.toPosix))}`}`;
+      const of = fact.of === null ? '' : ` at ${fact.of}`;
+      const count = fact.count > 1 ? `, ${fact.count} tracks` : '';
+      return `${formatPs(fact.valuePs, true)}${spread}${of} at ${when}, ${fact.from}${count}; known later`;
+    }
+  }
+}
+
+const wordsOf = (change: number): string =>
+  change === 0 ? 'no leap second' : change > 0 ? '23:59:60 inserted' : '23:59:59 left out';

@@ -1,0 +1,63 @@
+/**
+ * Files that go into the log: read here before anything is signed, by the rules of the version that the cluster has in force. What is
+ * shown is what every node will record.
+ */
+
+import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../../src/authority/file-rules.js';
+import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
+import { LeapTableError } from '../../../../src/time/leap-table.js';
+import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import type { Connected } from '../../cli/settings.js';
+
+/** The version from which on files are read as people have them. */
+const SINCE = 6;
+
+function tooOld(version: number, why: string): CliError {
+  return new CliError(
+    exitCodes.failed,
+    'STATE_MACHINE_OLDER',
+    `the cluster's state machine is at version ${version} and would refuse this: ${why}. Version ${SINCE} accepts it; ` +
+      `once every member runs a program that knows it: taactl node raise-version ${SINCE}`,
+  );
+}
+
+export async function versionInForce({ connection }: Connected): Promise<number> {
+  return (await connection.call('GetStatus', {})).value.stateMachineVersion;
+}
+
+/**
+ * @param read has succeeded by the newest rules
+ * @throws CliError if the version in force refuses the file
+ */
+export async function readInForce<T>(connected: Connected, read: (rules: FileRules) => T): Promise<T> {
+  const version = await versionInForce(connected);
+  try {
+    return read(fileRulesOf(version));
+  } catch (error) {
+    const isRefusal = error instanceof TimeTransferError || error instanceof LeapTableError;
+    throw isRefusal ? tooOld(version, error.message) : error;
+  }
+}
+
+/** @throws CliError if the version in force takes no detached body of that size */
+export async function requireRoom(connected: Connected, bytes: number): Promise<void> {
+  const version = await versionInForce(connected);
+  if (bytes > maxBodyOf(version)) throw tooOld(version, tooLong('the files', bytes, maxBodyOf(version)));
+}
+
+const tooLong = (what: string, bytes: number, most: number): string =>
+  `${what} have ${bytes.toLocaleString('en')} bytes, and a record holds ${most.toLocaleString('en')}`;
+
+/** @throws NamedFileError, and CliError usage for more than any record holds */
+export function readImports(paths: readonly string[]): readonly Uint8Array[] {
+  const files = paths.map((path) => new Uint8Array(readNamedFile(path, fileKinds.timeTransfer)));
+  const bytes = files.reduce((sum, { length }) => sum + length, 0);
+  // The names of the parts in the body take some bytes, too.
+  if (bytes <= MAX_BODY - 64) return files;
+  throw usageError(
+    `${tooLong(paths.join(' and '), bytes, MAX_BODY)}; leave out lines of satellite systems or days: each line has a checksum of its own`,
+  );
+}
+
+export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');

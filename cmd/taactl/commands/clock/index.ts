@@ -1,0 +1,306 @@
+/** `taactl clock …`: the nodes' clocks, their sources, what the log says of them, and leap seconds. */
+
+import { writeFileSync } from 'node:fs';
+import { taiNs } from '../../../../src/time/types.js';
+import { formatUtcOf } from '../../../../src/time/utc-label.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import type { Instant__Output } from '../../../../src/wire/gen/taa/v1/Instant.js';
+import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import { word, yesNo } from '../../cli/answers.js';
+import { listedClients } from '../client/list.js';
+import { boundOf, clocksOf, type ClockAnswer } from './answers.js';
+import { historyCommand, plotCommand } from './history.js';
+import { importCommand } from './import.js';
+import { leapCommand } from './leap.js';
+import { releaseCommand } from './release.js';
+import { formatNs } from '../../cli/durations.js';
+import { rejectionText } from './rejections.js';
+import { print, printFields, withConnection, type Connected, type Session } from '../../cli/settings.js';
+import { answerJson, column, statusOfAll } from '../status.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { command, group, needed } from '../../cli/options.js';
+
+// ---- status --------------------------------------------------------------------------------------------------------
+
+const status = command(
+  'status',
+  'state, bound and sources of every clock',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const answers = await clocksOf(connected, session);
+      print(session, flags, { nodes: answers.map(answerJson) }, () =>
+        connected.connection.isOfSubscriber ? measuredTable(answers) : clockTable(answers),
+      );
+    }),
+);
+
+/** What subscribers are told of the clocks: a row for each reference of each node. */
+function measuredTable(answers: readonly ClockAnswer[]): string {
+  const rows = answers.flatMap((answer) => {
+    const references = 'value' in answer ? answer.value.sources : [];
+    return (references.length === 0 ? [null] : references).map((source) => ({ answer, source }));
+  });
+  const ofClock = (value: (clock: GetClockResponse__Output) => string) => (row: (typeof rows)[number]) =>
+    column(value)(row.answer);
+  return renderTable(
+    [
+      { title: 'node', value: ({ answer }) => answer.node },
+      { title: 'site', value: ofClock(({ site }) => site) },
+      { title: 'state', value: ofClock(({ state }) => word(state) ?? '') },
+      { title: 'utc', value: ofClock(utcOf) },
+      { title: 'source', value: ofClock(({ sourceName }) => sourceName) },
+      { title: 'TAA - source', value: ({ source }) => (source === null ? '-' : offsetOf(source)) },
+      { title: 'age', value: ({ source }) => (source === null ? '-' : ageOf(source)), right: true },
+    ],
+    rows,
+  );
+}
+
+/** The monitors' verdict on the reference. */
+const anomalies: Readonly<Record<string, string>> = {
+  none: 'none',
+  suspected: 'REFERENCE SUSPECTED',
+  confirmed: 'REFERENCE WRONG',
+};
+
+export function clockTable(answers: readonly ClockAnswer[]): string {
+  const clocks = renderTable<ClockAnswer>(
+    [
+      { title: 'node', value: ({ node }) => node },
+      { title: 'state', value: column(({ state }) => word(state) ?? '') },
+      { title: 'utc', value: column(utcOf), short: column((clock) => utcOf(clock).slice(0, 19)) },
+      {
+        title: 'bound',
+        value: column((clock) => {
+          const bound = boundOf(clock);
+          return bound === null ? 'unknown' : `±${formatNs(bound)}`;
+        }),
+        right: true,
+      },
+      { title: 'leap', value: column(({ leap }) => word(leap) ?? '') },
+      {
+        title: 'leap table',
+        detail: true,
+        value: column(({ leapStatus }) => {
+          if (leapStatus?.approved === false) return 'NOT APPROVED';
+          return leapStatus?.approvedHash === '' ? 'built in' : 'approved';
+        }),
+      },
+      { title: 'epoch', detail: true, value: column(({ epoch }) => epoch), right: true },
+      { title: 'monitored', detail: true, value: column(({ unmonitored }) => (unmonitored ? 'no' : 'yes')) },
+      { title: 'anomaly', value: column(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
+      { title: 'peers', value: column(({ peers }) => peers) },
+      { title: 'serves in', value: column(servesIn) },
+      {
+        title: 'corrected in 24 h',
+        detail: true,
+        value: column(({ correctionsNs }) => formatNs(BigInt(correctionsNs))),
+      },
+      { title: 'source', detail: true, value: column(({ sourceName }) => sourceName) },
+    ],
+    answers,
+  );
+  const peers = answers.flatMap((answer) =>
+    'value' in answer ? answer.value.clockPeers.map((peer) => ({ node: answer.node, ...peer })) : [],
+  );
+  const all = answers.flatMap((answer) =>
+    'value' in answer ? answer.value.sources.map((source) => ({ node: answer.node, ...source })) : [],
+  );
+  const watched = renderTable(
+    [
+      { title: 'node', value: ({ node }) => node },
+      { title: 'peer', value: ({ name }) => name },
+      { title: 'verdict', value: ({ verdict, silent }) => (silent ? 'silent' : verdict) },
+      { title: 'peer - node', value: differenceOf },
+      { title: 'round trip', value: ({ delayNs }) => lengthOf(delayNs), right: true },
+      { title: 'answered', value: ({ answered }) => answered, right: true },
+      { title: 'missed', value: ({ missed }) => missed, right: true },
+    ],
+    peers,
+  );
+  const asked = renderTable(
+    [
+      { title: 'node', value: ({ node }) => node },
+      { title: 'source', value: ({ name }) => name },
+      { title: 'address', detail: true, value: ({ address }) => address || 'none' },
+      { title: 'role', value: ({ role }) => role },
+      { title: 'accepted', detail: true, value: ({ accepted }) => accepted, right: true },
+      { title: 'rejected', value: ({ rejected }) => rejected, right: true },
+      { title: 'node - source', value: offsetOf },
+      { title: 'age', value: ageOf, right: true },
+      { title: 'questions left', detail: true, value: ({ questionsLeft }) => questionsLeft, right: true },
+    ],
+    all,
+  );
+  return [clocks, asked, ...(peers.length === 0 ? [] : [watched])].join('\n');
+}
+
+/** Time until the clock serves, from polling interval and budget; 'not by itself' if there is nobody to ask, or a latch is set. */
+const servesIn = ({ state, toSynchronisationNs }: GetClockResponse__Output): string => {
+  if (toSynchronisationNs === '-1') return 'not by itself';
+  if (['synchronised', 'holdover'].includes(word(state) ?? '')) return 'now';
+  const seconds = BigInt(toSynchronisationNs) / 1_000_000_000n;
+  return seconds === 0n ? 'at the next answer' : formatNs(seconds * 1_000_000_000n);
+};
+
+const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatNs(BigInt(ns)));
+
+/** Middle and half-width of the interval that contains the difference. */
+function differenceOf(peer: GetClockResponse__Output['clockPeers'][number]): string {
+  if (!peer.compared) return '-';
+  const [low, high] = [BigInt(peer.differenceLowNs), BigInt(peer.differenceHighNs)];
+  return `${formatNs((low + high) / 2n, true)} ±${formatNs((high - low + 1n) / 2n)}`;
+}
+
+interface Measured {
+  readonly lastOffsetNs: string;
+  readonly lastUncertaintyNs: string;
+  readonly lastAgeNs: string;
+}
+
+const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: Measured): string =>
+  lastAgeNs === '-1'
+    ? 'never'
+    : // A clock that does not know the time cannot be compared.
+      lastUncertaintyNs === '0'
+      ? '-'
+      : `${formatNs(BigInt(lastOffsetNs), true)} ±${formatNs(BigInt(lastUncertaintyNs))}`;
+
+const ageOf = ({ lastAgeNs }: Measured): string =>
+  lastAgeNs === '-1' ? '-' : formatNs((BigInt(lastAgeNs) / 1_000_000n) * 1_000_000n);
+
+const knowsTime = (now: Instant__Output | null): now is Instant__Output =>
+  now !== null && now.bestTaiNs !== '0';
+
+const utcOf = ({ now }: GetClockResponse__Output): string =>
+  knowsTime(now) ? formatUtcOf({ best: taiNs(BigInt(now.bestTaiNs)), taiMinusUtc: now.taiMinusUtcS }) : '-';
+
+// ---- sources -------------------------------------------------------------------------------------------------------
+
+const sources = command(
+  'sources',
+  'every source of every clock: role, reach, last measurement, what was refused and why, budget',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const answers = await clocksOf(connected, session);
+      const document = {
+        nodes: answers.map((answer) =>
+          'value' in answer
+            ? {
+                node: answer.node,
+                reachable: true,
+                clockState: word(answer.value.state),
+                sources: answer.value.sources.map(sourceJson),
+              }
+            : answerJson(answer),
+        ),
+      };
+      print(session, flags, document, () =>
+        answers
+          .flatMap((answer) =>
+            'value' in answer
+              ? answer.value.sources.map((source) => sourceFields(answer.node, answer.value, source))
+              : [
+                  renderFields([
+                    ['node', answer.node],
+                    ['error', answer.error.reason],
+                  ]),
+                ],
+          )
+          .join('\n'),
+      );
+    }),
+);
+
+type Source = GetClockResponse__Output['sources'][number];
+
+const sourceJson = ({ rejections, refusals, ...source }: Source) => ({
+  ...source,
+  reach: reachOf(source.reach),
+  refusals: refusals.map((refusal) => ({ ...refusal })),
+  rejections: Object.fromEntries(rejections.map(({ test, count }) => [test, count])),
+});
+
+/** The last eight requests, oldest first. */
+const reachOf = (reach: number): string => reach.toString(2).padStart(8, '0');
+
+const NO_ADDRESS =
+  'none: its name was not resolved, or no NTS keys were agreed; taactl clock history --kind anomaly says why';
+
+export function sourceFields(node: string, clock: GetClockResponse__Output, source: Source): string {
+  return renderFields([
+    ['node', `${node} (clock ${word(clock.state) ?? ''})`],
+    ['source', source.name],
+    ['address', source.address || NO_ADDRESS],
+    ['role', source.role === 'reference' ? 'reference: steers' : 'monitor: only watches, never steers'],
+    ['gives', source.gives],
+    ['authenticated', yesNo(source.authenticated)],
+    ['reach', `${reachOf(source.reach)} (newest on the right)`],
+    ['samples used', source.accepted],
+    ['not used', rejectionText(source.rejections) || 'none'],
+    ['node - source', offsetOf(source)],
+    ['round trip', source.lastAgeNs === '-1' ? '-' : formatNs(BigInt(source.lastDelayNs))],
+    ['age', ageOf(source)],
+    ['questions left', source.questionsLeft],
+    ...(source.pollFactor > 1
+      ? [['asked', `${source.pollFactor} times less often than usual: it demanded that (RATE)`] as const]
+      : []),
+    ...source.refusals.map(
+      ({ address, untilPosixS }) =>
+        ['left alone', `${address} until ${posixLabel(Number(untilPosixS))}: it refused service`] as const,
+    ),
+  ]);
+}
+
+// ---- diagram -------------------------------------------------------------------------------------------------------
+
+const diagram = command(
+  'diagram',
+  'configuration diagram: sources and their roles, nodes and sites, audited clocks',
+  (sub) => sub.option('svg', needed('file to write')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { clockDiagram } = await import('../../../../src/auditor/clock-charts/diagram.js');
+      const input = await diagramInput(connected, session);
+      writeFileSync(flags.svg, clockDiagram(input));
+      const document = { file: flags.svg, nodes: input.nodes.length, clients: input.clients.length };
+      printFields(session, flags, document);
+    }),
+);
+
+async function diagramInput(connected: Connected, session: Session) {
+  const [clocks, stati] = [await clocksOf(connected, session), await statusOfAll(connected.connection)];
+  const views = stati.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const clockOf = (node: string) => {
+    const answer = clocks.find((candidate) => candidate.node === node);
+    return answer !== undefined && 'value' in answer ? answer.value : null;
+  };
+  const clients = await listedClients(connected, '');
+  const first = clocks.find((answer) => 'value' in answer);
+  return {
+    cluster: connected.connection.cluster,
+    sourceName: first !== undefined && 'value' in first ? first.value.sourceName : '',
+    laboratory: views[0]?.laboratory ?? false,
+    nodes: (views[0]?.nodes ?? []).map(({ node, site, kind }) => {
+      const clock = clockOf(node);
+      return {
+        node,
+        site,
+        kind,
+        state: clock === null ? null : (word(clock.state) ?? ''),
+        unmonitored: clock?.unmonitored ?? false,
+        sources: clock?.sources ?? [],
+      };
+    }),
+    clients: [...clients].sort((a, b) => (a.device < b.device ? -1 : 1)),
+  };
+}
+
+export const clockCommands = group(
+  'clock',
+  "the nodes' clocks",
+  'status, sources, history, plot, leap, import, release, diagram',
+  [status, sources, historyCommand, plotCommand, leapCommand, importCommand, releaseCommand, diagram],
+);

@@ -1,0 +1,240 @@
+/** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
+
+import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
+import { parseLeapTable } from '../../../../src/time/leap-table.js';
+import type { FileRules } from '../../../../src/time/transfer-text.js';
+import { daysFromCivil } from '../../../../src/time/utc-label.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { jsonOf } from '../../cli/answers.js';
+import { clocksOf, leapOfNodes, type ClockAnswer, type NodeLeap } from './answers.js';
+import { readInForce } from './import-files.js';
+import { usageError } from '../../cli/outcome.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { answerJson, column } from '../status.js';
+import { submitOrder } from '../../order/submit.js';
+import { renderTable } from '../../cli/output/table.js';
+import { command, flag, needed, type Command, withDryRun } from '../../cli/options.js';
+
+const show = command(
+  ['show', '$0'],
+  'show what every node knows',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const answers = await clocksOf(connected, session);
+      const document = {
+        nodes: answers.map((answer) =>
+          'value' in answer
+            ? { node: answer.node, reachable: true, leap: jsonOf(answer.value.leapStatus) }
+            : answerJson(answer),
+        ),
+      };
+      print(session, flags, document, () => leapTable(answers));
+    }),
+);
+
+const day = (posix: string | undefined): string =>
+  posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
+
+function leapTable(answers: readonly ClockAnswer[]): string {
+  const nodes = renderTable<ClockAnswer>(
+    [
+      { title: 'node', value: ({ node }) => node },
+      {
+        title: 'next possible',
+        value: column(({ leapStatus }) => `before ${day(leapStatus?.midnightPosixS)}`),
+      },
+      { title: 'list', value: column(({ leapStatus }) => leapStatus?.list ?? '') },
+      { title: 'indicators', value: column(({ leapStatus }) => leapStatus?.indicator ?? '') },
+      { title: 'operator', value: column(({ leapStatus }) => leapStatus?.operator ?? '') },
+      { title: 'decision', value: column(({ leapStatus }) => leapStatus?.decision ?? '') },
+      {
+        title: 'table',
+        detail: true,
+        value: column(({ leapStatus }) => (leapStatus?.tableHash ?? '').slice(0, 8)),
+      },
+      { title: 'ends', value: column(({ leapStatus }) => day(leapStatus?.tableExpiresPosixS)) },
+      {
+        title: 'days left',
+        detail: true,
+        value: column(({ leapStatus }) => leapStatus?.tableDaysLeft ?? ''),
+        right: true,
+      },
+      {
+        title: 'approved',
+        value: column(({ leapStatus }) => {
+          if (leapStatus?.approved !== true) return 'NO: this node does not issue';
+          return leapStatus.approvedHash === '' ? 'none yet' : 'yes';
+        }),
+      },
+    ],
+    answers,
+  );
+  const first = answers.find((answer) => 'value' in answer);
+  const known = first !== undefined && 'value' in first ? first.value.leapStatus : null;
+  const approved =
+    known === null || known.approvedHash === ''
+      ? 'no list is approved yet: each node uses the one that its program was built with\n'
+      : `approved list: ${known.approvedHash.slice(0, 8)} (${known.approvedSource})\n`;
+  const entries = known?.announcements ?? [];
+  if (entries.length === 0) return `${nodes}\n${approved}`;
+  return `${nodes}\n${approved}\n${renderTable(
+    [
+      { title: 'entered for', value: ({ midnightPosixS }) => `before ${day(midnightPosixS)}` },
+      {
+        title: 'change',
+        value: ({ change }) =>
+          change === 0 ? 'none' : change > 0 ? '23:59:60 inserted' : '23:59:59 left out',
+      },
+      { title: 'reference', value: ({ reference }) => reference },
+      { title: 'leaf', value: ({ leafIndex }) => leafIndex, right: true },
+    ],
+    entries,
+  )}`;
+}
+
+const approve = command(
+  'approve',
+  'approve a leap-seconds.list: nodes that use another one stop issuing',
+  (sub) =>
+    withDryRun(sub)
+      .option('file', needed('the list as published by IERS'))
+      .option('source', needed('e.g. "IERS Bulletin C 73"'))
+      .option(
+        'stop-all',
+        flag('approve it even if no node has it yet: nothing is issued until it is installed'),
+      ),
+  async (flags, session) => {
+    const bytes = new Uint8Array(readNamedFile(flags.file, fileKinds.leapSeconds));
+    const read = (rules: FileRules) =>
+      parseLeapTable(Buffer.from(bytes).toString('latin1'), flags.source, rules);
+    // Read here first, so that no list is signed that no node would accept.
+    const table = read('practice');
+    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const details = detailsOf(bytes);
+    await submitOrder(
+      flags,
+      session,
+      { command: 'approveLeapTable', details: details.hash, source: flags.source },
+      details,
+      async (connected) => {
+        await readInForce(connected, read);
+        return [
+          ['check word', table.hash],
+          ['ends', endOfList(table.expiresPosix)],
+          ...stoppedBy(table.hash, await leapOfNodes(connected), flags.stopAll),
+        ];
+      },
+    );
+  },
+);
+
+/** An expired list may be the newest that the nodes have, so it can be approved, but not without a warning. */
+function endOfList(expiresPosix: bigint): string {
+  const end = day(expiresPosix.toString());
+  if (expiresPosix * 1000n > BigInt(Date.now())) return end;
+  return `${end}: it HAS ENDED, so nothing is issued across a month's end that no entry covers; fetch the current list`;
+}
+
+/**
+ * A node with another list than the approved one stops measuring and issuing at once.
+ * @param mayStopAll the operator confirmed it
+ * @throws CliError usage when no node has it: an older list cannot be approved again
+ */
+export function stoppedBy(
+  approved: string,
+  nodes: readonly NodeLeap[],
+  mayStopAll = false,
+): readonly (readonly [string, string])[] {
+  const others = nodes.filter(({ tableHash }) => tableHash !== approved).map(({ node }) => node);
+  if (others.length === 0) return [];
+  if (others.length === nodes.length && !mayStopAll) {
+    throw usageError(
+      `--file: no node has this list (clock.leapSeconds), so that all would stop issuing: ${others.join(', ')}; install it first, then approve it`,
+    );
+  }
+  return [
+    [
+      'NOT ISSUING',
+      `${others.join(', ')}, from now on until this list is installed there (clock.leapSeconds)`,
+    ],
+  ];
+}
+
+const changes = { insert: 1, remove: -1, none: 0 } as const;
+/** By the number in an order. */
+export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
+
+const enter = command(
+  'enter',
+  'enter what was announced about the end of a month that the list does not cover',
+  (sub) =>
+    withDryRun(sub)
+      .option('month', needed('month at whose end it is, e.g. 2027-06'))
+      .option('change', {
+        choices: Object.keys(changes) as (keyof typeof changes)[],
+        demandOption: true,
+        describe: 'insert 23:59:60, remove 23:59:59, or none',
+      })
+      .option('reference', needed('where it was announced, e.g. "IERS Bulletin C 73"')),
+  async (flags, session) => {
+    const midnight = endOf(flags.month);
+    await submitOrder(
+      flags,
+      session,
+      { command: 'enterLeap', midnight, change: changes[flags.change], reference: flags.reference },
+      null,
+      async (connected) => [
+        ['midnight', `before ${day(midnight.toString())}`],
+        ...besideLists(midnight, flags.change, await leapOfNodes(connected)),
+      ],
+    );
+  },
+);
+
+/**
+ * The consequences of an entry if the nodes' lists cover the same midnight.
+ * @throws CliError usage for a past month that a list covers: the entry could not settle anything any more
+ */
+export function besideLists(
+  midnight: bigint,
+  change: keyof typeof changes,
+  nodes: readonly NodeLeap[],
+): readonly (readonly [string, string])[] {
+  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
+  if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
+    throw usageError(
+      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a month to come`,
+    );
+  }
+  const follows = 'nothing is issued from an hour before that midnight until they agree';
+  const other = covering.find(
+    ({ midnightPosixS, list }) => BigInt(midnightPosixS) === midnight && list !== change,
+  );
+  if (other !== undefined) {
+    return [
+      [
+        'CONTRADICTION',
+        `the list says ${other.list}: ${follows}; to take this back, enter --change ${other.list}`,
+      ],
+    ];
+  }
+  const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
+  return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
+}
+
+/** 00:00:00 UTC of the first of the month after. @throws CliError usage */
+function endOf(month: string): bigint {
+  const [, year, number] = /^(\d{4})-(0[1-9]|1[0-2])$/.exec(month) ?? [];
+  if (year === undefined || number === undefined) {
+    throw usageError(`--month: ${JSON.stringify(month)} is not a month; write e.g. 2027-06`);
+  }
+  const [nextYear, next] = number === '12' ? [Number(year) + 1, 1] : [Number(year), Number(number) + 1];
+  return BigInt(daysFromCivil(nextYear, next, 1)) * 86_400n;
+}
+
+export const leapCommand: Command = (cli, session) =>
+  cli.command('leap', 'leap seconds: the list, the next possible one, what is decided about it', (leap) => {
+    for (const each of [show, approve, enter]) each(leap, session);
+    return leap;
+  });

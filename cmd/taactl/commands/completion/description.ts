@@ -1,0 +1,99 @@
+/** The tree of commands as data, for completion and manual pages. It is written down while the commands declare themselves. */
+
+import type { Argv, Options } from 'yargs';
+import { loadCommands } from '../../commands.js';
+import { declareWatch } from '../../cli/modes.js';
+import { globalOptions, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+export interface OptionDescription {
+  /** Without dashes. */
+  readonly name: string;
+  readonly alias: string | null;
+  readonly describe: string;
+  readonly takesValue: boolean;
+  readonly isRequired: boolean;
+  /** Empty: any value. */
+  readonly choices: readonly string[];
+  readonly default: string | null;
+}
+
+export interface CommandDescription {
+  /** Behind `taactl`; none for the program itself. */
+  readonly words: readonly string[];
+  /** What follows the words, e.g. `<device> [certificates..]`. */
+  readonly synopsis: string;
+  readonly describe: string;
+  readonly positionals: readonly OptionDescription[];
+  /** Its own: those of the program hold for every command. */
+  readonly options: readonly OptionDescription[];
+  readonly commands: readonly CommandDescription[];
+}
+
+type Declare = (cli: Argv<GlobalFlags>) => unknown;
+
+const optionOf = (name: string, given: Options): OptionDescription => ({
+  name,
+  alias: typeof given.alias === 'string' ? given.alias : null,
+  describe: given.describe ?? '',
+  takesValue: given.type !== 'boolean',
+  isRequired: given.demandOption === true,
+  choices: (given.choices ?? []).map(String),
+  default: ['string', 'number'].includes(typeof given.default) ? String(given.default) : null,
+});
+
+function described(
+  head: Pick<CommandDescription, 'words' | 'synopsis' | 'describe'>,
+  declare: Declare,
+): CommandDescription {
+  const positionals: OptionDescription[] = [];
+  const options: OptionDescription[] = [];
+  const commands: CommandDescription[] = [];
+  const heard = {
+    positional: (name: string, given: Options) => positionals.push(optionOf(name, given)),
+    option: (name: string, given: Options) => options.push(optionOf(name, given)),
+    options: (all: Record<string, Options>) =>
+      options.push(...Object.entries(all).map(([name, given]) => optionOf(name, given))),
+    command: (names: string | readonly string[], describe: string, inner: Declare = () => undefined) => {
+      const [word = '', ...rest] = [names].flat()[0]?.split(' ') ?? [];
+      commands.push(described({ words: [...head.words, word], synopsis: rest.join(' '), describe }, inner));
+    },
+  };
+  // yargs does not tell what was declared. Its other methods say nothing that is described here.
+  const cli = new Proxy(heard as Record<string, ((...args: unknown[]) => unknown) | undefined>, {
+    get:
+      (methods, name: string) =>
+      (...args: unknown[]) => {
+        methods[name]?.(...args);
+        return cli;
+      },
+  }) as unknown as Argv<GlobalFlags>;
+  declare(cli);
+  declareWatch(cli, head.words);
+  return { ...head, positionals, options, commands };
+}
+
+/** No command is run. */
+const nowhere: Session = {
+  stdout: { write: () => undefined },
+  stderr: { write: () => undefined },
+  environment: {},
+  interrupted: () => AbortSignal.abort(),
+  exitCode: 0,
+};
+
+export async function describeProgram(): Promise<CommandDescription> {
+  const commands = await loadCommands();
+  const describe = 'administer and audit a Time Assessment Authority';
+  return described({ words: [], synopsis: 'COMMAND', describe }, (cli) => {
+    globalOptions(cli)
+      .option('help', { type: 'boolean', describe: 'show help' })
+      .option('version', { type: 'boolean', describe: 'show the version' });
+    for (const command of commands) command(cli, nowhere);
+  });
+}
+
+/** The command and all below it, each before its own. */
+export const everyCommand = (command: CommandDescription): readonly CommandDescription[] => [
+  command,
+  ...command.commands.flatMap(everyCommand),
+];

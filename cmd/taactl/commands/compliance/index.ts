@@ -1,0 +1,178 @@
+/** `taactl compliance …`: the criteria with their evidence, row × site, and the folder for an examiner. */
+
+import { readdirSync, statSync } from 'node:fs';
+import type { Argv } from 'yargs';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { csvOf } from '../../../../src/base/csv.js';
+import { HOUR, languages } from '../../../../src/compliance/core/finding.js';
+import type { Scheme } from '../../../../src/compliance/core/scheme.js';
+import { schemeNames, schemes, type SchemeName } from '../../../../src/compliance/core/schemes/index.js';
+import type { Table } from '../../../../src/compliance/core/table.js';
+import { entryKinds } from '../../../../src/register/kinds.js';
+import type { Source } from './source.js';
+import { command, group, needed, optional } from '../../cli/options.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
+import { print, printFields, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { readGenesisFile } from '../../cli/trust.js';
+
+const defaultScheme: SchemeName = 'japan-taa';
+
+const ofScheme = <T>(sub: Argv<T>) =>
+  sub
+    .option('scheme', { choices: schemeNames, default: defaultScheme, describe: 'the criteria' })
+    .option('data-dir', optional('read a copied data directory instead of asking a node'));
+
+const language = { choices: languages, default: languages[0], describe: 'of criteria and findings' } as const;
+
+async function withTable<T>(
+  flags: GlobalFlags & { readonly dataDir?: string | undefined },
+  session: Session,
+  scheme: Scheme,
+  work: (table: Table, source: Source) => T | Promise<T>,
+): Promise<T> {
+  const { withSource } = await import('./source.js');
+  const { gatherTable } = await import('../../../../src/compliance/gather.js');
+  return withSource(flags, session, async (source) => {
+    const table = await gatherTable(scheme, source.facts, source.find);
+    if (table.time === 0)
+      session.stderr.write(
+        'taactl: the cluster has no time yet, because no clock has synchronised; taactl status says why\n',
+      );
+    else if (flags.dataDir === undefined && Date.now() / 1000 - table.time > HOUR)
+      session.stderr.write(
+        `taactl: the log ends at ${posixLabel(table.time)}, and so does this table; taactl status says why\n`,
+      );
+    return work(table, source);
+  });
+}
+
+/** `o10` means O10 H and O10.1 to O10.4, `f` all that begin with it. @throws CliError usage */
+function narrowed(scheme: Scheme, wanted: readonly string[]): Scheme {
+  const plain = (id: string): string => id.normalize('NFKC').toUpperCase().replaceAll(' ', '');
+  const means = (name: string, id: string): boolean =>
+    plain(id).startsWith(plain(name)) &&
+    !(/\d$/.test(plain(name)) && /^\d/.test(plain(id).slice(plain(name).length)));
+  const unknown = wanted.find(
+    (name) => !scheme.sections.some(({ rows }) => rows.some(({ id }) => means(name, id))),
+  );
+  if (unknown !== undefined)
+    throw usageError(`there is no row ${unknown}; taactl compliance status lists them`);
+  const sections = scheme.sections.map(({ title, rows }) => ({
+    title,
+    rows: rows.filter(({ id }) => wanted.some((name) => means(name, id))),
+  }));
+  return wanted.length === 0 ? scheme : { ...scheme, sections };
+}
+
+const status = command(
+  'status [rows..]',
+  'each criterion at each site: green with its evidence, amber, or red with its remedy; exit code 1 if one is red',
+  (sub) =>
+    ofScheme(sub)
+      .positional('rows', {
+        type: 'string',
+        array: true,
+        describe: 'only these, with all their evidence: O8.2, O10, F',
+      })
+      .option('language', language),
+  async (flags, session) => {
+    const rows = flags.rows ?? [];
+    const scheme = narrowed(schemes[flags.scheme], rows);
+    const { detailsOf, overviewOf } = await import('./text.js');
+    const { jsonOf } = await import('../../../../src/compliance/core/table-json.js');
+    await withTable(flags, session, scheme, (table) => {
+      const document = jsonOf(table);
+      print(session, flags, document, () =>
+        (rows.length === 0 ? overviewOf : detailsOf)(table, flags.language),
+      );
+      if (document.counts.red > 0) session.exitCode = exitCodes.failed;
+    });
+  },
+);
+
+const papers = command(
+  'papers',
+  'the papers that are not in the register, as a list (CSV) to fill in for taactl register import',
+  (sub) => ofScheme(sub).option('language', language),
+  async (flags, session) => {
+    const { rowsOf, tasksOf } = await import('../../../../src/compliance/core/table.js');
+    await withTable(flags, session, schemes[flags.scheme], (table) => {
+      const missing = tasksOf(rowsOf(table)).flatMap(({ finding }) => finding.paper ?? []);
+      const rows = missing.map(({ kind, site, subscriber }) => [
+        ...[kind, entryKinds[kind][flags.language], site ?? '', subscriber ?? ''],
+        ...['', '', '', ''],
+      ]);
+      session.stdout.write(
+        csvOf([['kind', 'title', 'site', 'subscriber', 'responsible', 'from', 'until', 'file'], ...rows]),
+      );
+    });
+  },
+);
+
+const exportCommand = command(
+  'export <folder>',
+  'the table as pages, with its records, their proofs and the documents: for an examiner',
+  (sub) => ofScheme(sub).positional('folder', needed('a new or empty directory')),
+  async (flags, session) => {
+    const { folder } = flags;
+    const there = statSync(folder, { throwIfNoEntry: false });
+    if (folder === '' || (there !== undefined && (!there.isDirectory() || readdirSync(folder).length > 0)))
+      throw usageError(`${JSON.stringify(folder)} is not an empty directory; name a new one`);
+    const { writeExport } = await import('../../../../src/auditor/export/write.js');
+    const written = await withTable(flags, session, schemes[flags.scheme], async (table, { evidence }) =>
+      writeExport(folder, table, await evidence()),
+    );
+    printFields(session, flags, { folder, ...written });
+    if (flags.output === 'table' || flags.output === 'wide')
+      session.stdout.write('Give the examiner the fingerprint by another way than the folder.\n');
+  },
+);
+
+const verify = command(
+  'verify <folder>',
+  'verify an export offline, with --genesis; says which file has changed, and where',
+  (sub) =>
+    sub
+      .positional('folder', needed('of taactl compliance export'))
+      .option('fingerprint', optional('as the export printed it')),
+  async (flags, session) => {
+    const file = required(resolveFlags(flags, session), 'genesis', 'it says whose log this must be');
+    const expected = flags.fingerprint?.toLowerCase().replaceAll(/[\s:]/g, '');
+    if (expected !== undefined && !/^[0-9a-f]{64}$/.test(expected))
+      throw usageError('--fingerprint has 64 hexadecimal digits');
+    if (statSync(flags.folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+      throw usageError(`${flags.folder} is no directory; name the folder of an export`);
+    const { verifyExport } = await import('../../../../src/auditor/export/verify.js');
+    const { files, fingerprint, faults: found } = verifyExport(flags.folder, readGenesisFile(file).genesis);
+    const isOther = found.length === 0 && expected !== undefined && expected !== fingerprint;
+    const faults = isOther
+      ? [
+          {
+            file: 'MANIFEST',
+            problem: 'it has another fingerprint: it was written anew, or this is another export',
+          },
+        ]
+      : found;
+    const result = faults.length > 0 ? 'failed' : expected === undefined ? 'notFullyChecked' : 'verified';
+    const last = {
+      failed: 'This folder does not verify.',
+      notFullyChecked: `Records and documents verify. Pages and table are genuine if the TAA confirms the fingerprint ${fingerprint} (--fingerprint).`,
+      verified: `All ${files} files verify.`,
+    }[result];
+    print(session, flags, { result, files, fingerprint, faults: faults.map((fault) => ({ ...fault })) }, () =>
+      [...faults.map(({ file: path, problem }) => `${path}: ${problem}`), last, ''].join('\n'),
+    );
+    session.exitCode = {
+      failed: exitCodes.verificationFailed,
+      notFullyChecked: exitCodes.notFullyChecked,
+      verified: exitCodes.ok,
+    }[result];
+  },
+);
+
+export const complianceCommands = group(
+  'compliance',
+  'the accreditation criteria, with their evidence',
+  'status, papers, export, verify',
+  [status, papers, exportCommand, verify],
+);

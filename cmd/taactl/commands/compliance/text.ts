@@ -1,0 +1,114 @@
+/** The table of the criteria for a terminal. */
+
+import { posixLabel } from '../../../../src/base/calendar.js';
+import {
+  bases,
+  basisWords,
+  type Colour,
+  type Finding,
+  type Language,
+} from '../../../../src/compliance/core/finding.js';
+import {
+  colourAt,
+  countOf,
+  greenBy,
+  rowsOf,
+  tasksOf,
+  type JudgedRow,
+  type Table,
+  type Task,
+} from '../../../../src/compliance/core/table.js';
+import { printable, renderTable } from '../../cli/output/table.js';
+
+/** Red stands out without colours, too. */
+const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));
+
+const evidenceOf = ({ entries, records }: Finding): string =>
+  [...entries.map((number) => `entry ${number}`), ...records.map((leaf) => `leaf ${leaf}`)].join(', ');
+
+const basisOf = ({ basis, signers }: Finding, language: Language): string =>
+  basis === null
+    ? ''
+    : `${basisWords[basis].name[language]}${signers.length === 0 ? '' : ` (${signers.join(', ')})`}`;
+
+const lines = (texts: readonly string[]): string => texts.map((text) => `${printable(text)}\n`).join('');
+
+const summaryOf = (table: Table, language: Language): readonly string[] => [
+  `${table.title[language]}: ${countOf(table, 'green')} green, ${countOf(table, 'amber')} amber, ${countOf(table, 'red')} red`,
+  `${table.cluster}${table.laboratory ? ' (a laboratory)' : ''}, ${table.time > 0 ? `as of ${posixLabel(table.time)}` : 'which has no time yet'}, ${table.size} records`,
+  `Green rows, by their weakest evidence: ${bases.map((basis) => `${greenBy(table, basis)} ${basisWords[basis].meaning.en}`).join(', ')}`,
+];
+
+/** Of each row the first evidence; all of it is one command away. */
+function firstEvidence({ findings }: JudgedRow): string {
+  const all = findings.filter(({ colour }) => colour === 'green').map(evidenceOf);
+  const [first = '-', ...others] = new Set(all.flatMap((text) => (text === '' ? [] : text.split(', '))));
+  return others.length === 0 ? first : `${first} +${others.length}`;
+}
+
+const isPaper = ({ finding }: Task): boolean => finding.paper !== undefined;
+
+export function overviewOf(table: Table, language: Language): string {
+  const grid = renderTable<JudgedRow>(
+    [
+      { title: 'row', value: ({ id }) => id },
+      { title: 'criterion', value: ({ title }) => title[language] },
+      ...[null, ...table.sites].map((site) => ({
+        title: site ?? 'TAA',
+        value: (row: JudgedRow) => shown(colourAt(row, site)),
+      })),
+      { title: 'basis', value: ({ basis }) => (basis === null ? '-' : basisWords[basis].name[language]) },
+      { title: 'evidence', detail: true, value: firstEvidence },
+    ],
+    rowsOf(table),
+  );
+  const tasks = tasksOf(rowsOf(table));
+  const papers = tasks.filter(isPaper).length;
+  const together = [
+    `RED    ${papers} papers are not in the register; fill in their list, and import it`,
+    '         taactl compliance papers > papers.csv',
+    '         taactl register import papers.csv',
+  ];
+  const toDo =
+    papers > 1
+      ? [
+          ...together,
+          ...taskLines(
+            tasks.filter((task) => !isPaper(task)),
+            language,
+          ),
+        ]
+      : taskLines(tasks, language);
+  const more = 'taactl compliance status ROW shows all evidence of a row.';
+  return grid + lines(['', ...toDo, ...(toDo.length > 0 ? [''] : []), ...summaryOf(table, language), more]);
+}
+
+/** The same remedy at three nodes is said once. */
+function taskLines(tasks: readonly Task[], language: Language): readonly string[] {
+  return tasks.flatMap(({ finding: { colour, says, remedy }, rows }, place) => {
+    const isRepeated = tasks[place + 1]?.finding.remedy.join() === remedy.join();
+    const which =
+      rows.length > 4 ? `${rows.slice(0, 3).join(', ')} and ${rows.length - 3} more` : rows.join(', ');
+    return [
+      `${shown(colour).padEnd(5)}  ${says[language]} [${which}]`,
+      ...(isRepeated ? [] : remedy.map((line) => `         ${line}`)),
+    ];
+  });
+}
+
+export const detailsOf = (table: Table, language: Language): string =>
+  lines(
+    rowsOf(table).flatMap(({ id, title, colour, findings }) => [
+      `${id}  ${title[language]}: ${shown(colour)}`,
+      ...findings.flatMap((found) => {
+        const evidence = [basisOf(found, language), evidenceOf(found)]
+          .filter((part) => part !== '')
+          .join(': ');
+        return [
+          `  ${shown(found.colour).padEnd(5)}  ${found.says[language]}${evidence === '' ? '' : ` [${evidence}]`}`,
+          ...found.remedy.map((line) => `           ${line}`),
+        ];
+      }),
+      '',
+    ]),
+  ) + lines(summaryOf(table, language));

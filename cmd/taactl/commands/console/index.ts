@@ -1,0 +1,60 @@
+/** `taactl console`: the cluster in a browser, with the person's own certificate. */
+
+import { command } from '../../cli/options.js';
+import { print, resolveFlags, wholeNumber, withConnection, type Session } from '../../cli/settings.js';
+
+export const consoleCommand = command(
+  'console',
+  'look at the cluster in a browser on this machine; orders are confirmed in this terminal',
+  (sub) =>
+    sub
+      .option('port', { type: 'number', default: 0, describe: 'on 127.0.0.1; 0: any that is free' })
+      .option('open', {
+        type: 'boolean',
+        default: true,
+        describe: 'start a browser; --no-open only prints the address',
+      }),
+  (flags, session) => {
+    const port = wholeNumber('--port', flags.port, 0, 65_535);
+    return withConnection(flags, session, async (reach) => {
+      const { startConsole } = await import('../../../../src/console/server.js');
+      const { consolePages } = await import('./pages.js');
+      const { openInBrowser } = await import('../../../../src/console/opener.js');
+      const { terminalOn } = await import('./terminal.js');
+      const pages = consolePages(resolveFlags(flags, session).genesis);
+      const terminal = terminalOn(process.stdin, session.stderr);
+      try {
+        const running = await startConsole({ reach, terminal, pages, port });
+        const ended = end(session);
+        const { address } = running;
+        print(session, flags, { address }, () => `${address}\n`);
+        session.stderr.write(
+          `Whoever has this address reads what ${reach.credentials.person.name} may read. Ctrl-C closes the console.\n`,
+        );
+        const notOpened = (why: string): unknown =>
+          session.stderr.write(`No browser was started (${why}); open the address yourself.\n`);
+        const removeFile = flags.open ? openInBrowser(address, session.environment, notOpened) : undefined;
+        await Promise.race([running.visited, ended]);
+        removeFile?.();
+        await ended;
+        await running.close();
+      } finally {
+        terminal.close();
+      }
+    });
+  },
+);
+
+/** Also when the terminal is closed or the machine shuts down: the file with the address must not stay behind. */
+function end(session: Session): Promise<void> {
+  const interrupted = session.interrupted();
+  return new Promise((resolve) => {
+    const done = (): void => {
+      process.off('SIGTERM', done).off('SIGHUP', done);
+      resolve();
+    };
+    process.on('SIGTERM', done).on('SIGHUP', done);
+    if (interrupted.aborted) done();
+    else interrupted.addEventListener('abort', done);
+  });
+}

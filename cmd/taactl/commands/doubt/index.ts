@@ -1,0 +1,248 @@
+/** `taactl doubt`: what puts certificates and moments in doubt, and the orders that correct, withdraw or enter it. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
+import { nameOf } from '../../../../src/operator/device-name.js';
+import type { TaiNs } from '../../../../src/time/types.js';
+import { formatUtc } from '../../../../src/time/utc-label.js';
+import { isSameDoubt } from '../../../../src/verify/doubts/causes.js';
+import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
+import {
+  certificatesTable,
+  doubtJson,
+  doubtSentence,
+  DOUBTS_NOT_KEPT,
+  parseEnd,
+  periodText,
+  readDoubts,
+  UNKNOWN_DOUBTS,
+} from './text.js';
+import { command, group, optional, reason, withDryRun } from '../../cli/options.js';
+import { requireVersion, submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { print, withConnection, type Connected, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+
+const doubtNumber = {
+  type: 'string',
+  demandOption: true,
+  describe: 'its number in taactl doubt list',
+} as const;
+
+function numberOf(text: string): number {
+  const digits = text.normalize('NFKC').trim();
+  if (/^[0-9]{1,15}$/.test(digits)) return Number(digits);
+  throw usageError(`${text} is not the number of a doubt; taactl doubt list shows the numbers`);
+}
+
+interface Listing {
+  readonly doubts: readonly Doubt[];
+  /** Those that the log shows and that no doubts file holds yet. */
+  readonly missing: readonly Doubt[];
+  /** Why verifiers do not get all of them; null if they do. */
+  readonly note: string | null;
+}
+
+/** Staff read the log, which also shows the doubts of earlier versions. Subscribers can ask only for those in the state. */
+async function listing({ connection }: Connected, session: Session): Promise<Listing> {
+  if (connection.isOfSubscriber) {
+    const { listDoubts } = await import('../../../../src/operator/doubts.js');
+    const listed = await listDoubts(connection);
+    const note = 'There may be earlier doubts that the TAA has not entered yet. Ask its operator.';
+    return { doubts: listed?.doubts ?? [], missing: [], note: listed?.complete === true ? null : note };
+  }
+  const { found } = await readDoubts(connection, session);
+  const [known, missing] = [found.recorded, found.missing()];
+  const isComplete = known?.unknownUntil === null && missing.length === 0;
+  return {
+    doubts: found.doubts(),
+    missing,
+    note: isComplete ? null : known === null ? DOUBTS_NOT_KEPT : UNKNOWN_DOUBTS,
+  };
+}
+
+const stateOf = (doubt: Doubt, { missing }: Listing): string =>
+  missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
+
+/** Whose certificates a doubt concerns, with the names of devices. */
+async function subjects({ connection }: Connected): Promise<(doubt: Doubt) => string> {
+  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
+  return ({ devices, node }) =>
+    node !== null
+      ? `node ${node}`
+      : devices.map((device) => names.get(device) ?? device).join(', ') || 'everybody';
+}
+
+const list = command(
+  'list',
+  'list what puts certificates in doubt: stolen keys, clock faults and recoveries',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const listed = await listing(connected, session);
+      const { doubts, note } = listed;
+      const subjectOf = await subjects(connected);
+      const leap = await approvedLeapTable(connected.connection);
+      const document = {
+        complete: note === null,
+        doubts: doubts.map((doubt) => ({ ...doubtJson(doubt, leap), state: stateOf(doubt, listed) })),
+      };
+      const seconds = (time: TaiNs): string => formatUtc(time, leap).replace(/\.[0-9]+Z$/, 'Z');
+      const table = (): string =>
+        renderTable<Doubt>(
+          [
+            { title: 'doubt', value: ({ id }) => String(id), right: true },
+            { title: 'cause', value: ({ cause }) => cause },
+            { title: 'concerns', value: subjectOf },
+            { title: 'since', value: ({ since }) => (since === null ? 'any time' : seconds(since)) },
+            { title: 'until', value: ({ until }) => seconds(until) },
+            { title: 'state', value: (doubt) => stateOf(doubt, listed) },
+          ],
+          doubts,
+        );
+      print(session, flags, document, () =>
+        [
+          doubts.length === 0 ? 'No doubt is known.\n' : table(),
+          ...(note === null ? [] : [`${note}\n`]),
+        ].join('\n'),
+      );
+    }),
+);
+
+const show = command(
+  'show <number>',
+  'show a doubt and the certificates to which it applies',
+  (sub) => sub.positional('number', doubtNumber),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const id = numberOf(flags.number);
+      const listed = await listing(connected, session);
+      const doubts = listed.doubts.filter((doubt) => doubt.id === id);
+      const [doubt] = doubts;
+      if (doubt === undefined) throw unknownDoubt(id);
+      const { certificatesInDoubt } = await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
+      const { connection } = connected;
+      // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
+      const certificates = connection.isOfSubscriber ? null : await certificatesInDoubt(connection, doubts);
+      const subjectOf = await subjects(connected);
+      const leap = await approvedLeapTable(connected.connection);
+      const { amendment } = doubt;
+      const document = {
+        ...doubtJson(doubt, leap),
+        state: stateOf(doubt, listed),
+        certificatesInDoubt: certificates?.map((each) => ({ ...each })) ?? null,
+      };
+      print(session, flags, document, () =>
+        [
+          renderFields([
+            ...doubts.map((each) => [`doubt ${id}`, doubtSentence(each, leap)] as const),
+            ['concerns', doubts.map(subjectOf).join(', ')],
+            ['state', document.state],
+            ...(amendment === null
+              ? []
+              : [['first reported as', periodText(amendment.original, leap)] as const]),
+            [
+              'records',
+              [id, ...(amendment === null ? [] : [amendment.leaf])].map((leaf) => `leaf ${leaf}`).join(', '),
+            ],
+            ...(certificates?.length === 0 ? [['in doubt', 'no certificate'] as const] : []),
+          ]),
+          ...(certificates === null || certificates.length === 0 ? [] : [certificatesTable(certificates)]),
+        ].join('\n'),
+      );
+    }),
+);
+
+const unknownDoubt = (id: number): CliError =>
+  new CliError(exitCodes.failed, 'NOT_FOUND', `there is no doubt ${id}; taactl doubt list shows the numbers`);
+
+/** The doubt that an order is about to change. It is looked up first, so that no order about a wrong number waits for approval. */
+async function doubtInState({ connection }: Connected, id: number): Promise<Doubt> {
+  const { listDoubts } = await import('../../../../src/operator/doubts.js');
+  await connection.askNewest();
+  await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
+  const listed = await listDoubts(connection);
+  const doubt = listed?.doubts.find((one) => one.id === id);
+  if (doubt !== undefined) return doubt;
+  if (listed?.complete === true) throw unknownDoubt(id);
+  throw new CliError(
+    exitCodes.failed,
+    'NOT_FOUND',
+    `the cluster does not keep doubt ${id}; if taactl doubt list shows it as not entered, run taactl doubt enter first`,
+  );
+}
+
+const correct = command(
+  'correct <number>',
+  'order another period for a doubt; a withdrawn doubt is put in force again',
+  (sub) =>
+    withDryRun(sub)
+      .positional('number', doubtNumber)
+      .option('since', optional('new beginning of the period, or "unknown" for none; absent: unchanged'))
+      .option('until', optional('new end of the period; absent: unchanged'))
+      .option('reason', reason),
+  (flags, session) => {
+    const id = numberOf(flags.number);
+    let period = '';
+    const correction = async (connected: Connected): Promise<Order> => {
+      const leap = await approvedLeapTable(connected.connection);
+      const isOpen = flags.since?.trim().toLowerCase() === 'unknown';
+      const since =
+        flags.since === undefined ? undefined : isOpen ? null : parseEnd('--since', flags.since, leap);
+      const until = flags.until === undefined ? undefined : parseEnd('--until', flags.until, leap);
+      const doubt = await doubtInState(connected, id);
+      const next = { since: since === undefined ? doubt.since : since, until: until ?? doubt.until };
+      period = periodText(next, leap);
+      if (next.since !== null && next.since > next.until)
+        throw usageError(`the period would end before it begins: ${period}`);
+      if (next.since === doubt.since && next.until === doubt.until && doubt.amendment?.kind !== 'withdrawn')
+        throw usageError(`doubt ${id} has this period already; give another --since or --until`);
+      return { command: 'correctDoubt', doubt: id, ...next, reason: flags.reason };
+    };
+    return submitOrder(flags, session, correction, null, () => Promise.resolve([['period', period]]));
+  },
+);
+
+const withdraw = command(
+  'withdraw <number>',
+  'order that a doubt no longer applies; it stays visible, and a stolen key stays refused',
+  (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
+  (flags, session) => {
+    const id = numberOf(flags.number);
+    return submitOrder(flags, session, async (connected) => {
+      await doubtInState(connected, id);
+      return { command: 'withdrawDoubt', doubt: id, reason: flags.reason };
+    });
+  },
+);
+
+const enter = command(
+  'enter',
+  'order that the cluster lists the doubts that only its log shows, such as those from before state machine version 7',
+  (sub) => withDryRun(sub),
+  async (flags, session) => {
+    const { orderToEnter } = await import('../../../../src/operator/enter-doubts.js');
+    const { next, leap } = await withConnection(flags, session, async ({ connection }) => {
+      await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
+      const { found, size } = await readDoubts(connection, session);
+      return { next: orderToEnter(found, size), leap: await approvedLeapTable(connection) };
+    });
+    if (next === null)
+      return print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
+    const { doubts, logSize } = next;
+    return submitOrder(flags, session, next, null, [
+      ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+      logSize === null
+        ? ['next', 'More doubts remain than one order holds. Run taactl doubt enter again.']
+        : ['complete', `The cluster lists every doubt that its first ${logSize} records cause.`],
+    ]);
+  },
+);
+
+export const doubtCommands = group(
+  'doubt',
+  'what puts certificates in doubt',
+  'list, show, correct, withdraw, enter',
+  [list, show, correct, withdraw, enter],
+);

@@ -1,0 +1,82 @@
+/** `taactl drill …`: each does the real thing, and leaves its protocol in the register. */
+
+import { parseDuration } from '../../cli/durations.js';
+import { command, group, needed } from '../../cli/options.js';
+import { deviceId } from '../../cli/settings.js';
+
+const entry = {
+  type: 'number',
+  describe: 'hold the drill that this entry plans, instead of opening a new one',
+} as const;
+
+const within = (length: string) =>
+  ({ type: 'string', default: length, describe: 'how long to wait for each step' }) as const;
+
+const millisecondsOf = (text: string): number => Number(parseDuration('--within', text) / 1_000_000n);
+
+const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
+
+const restore = command(
+  'restore',
+  'restore a backup into a temporary directory (TMPDIR), verify it, and compare it with the cluster',
+  (sub) =>
+    sub
+      .option('from', needed('a copy of what taad backup wrote'))
+      .option('keys', several("copy of a member's directory of keys; together they must allow a recovery"))
+      .option('keys-passphrase-file', several('passphrase of these keys: one for all, or one for each'))
+      .option('entry', entry),
+  async (flags, session) => {
+    const { holdDrill } = await import('./entry.js');
+    const { restoreDrill } = await import('./restore.js');
+    const { from, keys = [], keysPassphraseFile: passphraseFiles = [] } = flags;
+    await holdDrill(flags, session, (connected) => restoreDrill(connected, { from, keys, passphraseFiles }));
+  },
+);
+
+const stop = command(
+  'stop <device>',
+  'really stop a test device, by a stop order and by an emergency stop, and release it; its subscriber is told',
+  (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
+  async (flags, session) => {
+    const withinMs = millisecondsOf(flags.within);
+    const { holdDrill } = await import('./entry.js');
+    const { stopDrill } = await import('./stop.js');
+    await holdDrill(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
+  },
+);
+
+const siteLoss = command(
+  'site-loss <site>',
+  'while you cut a site off and bring it back, watch that the others go on certifying',
+  (sub) =>
+    sub
+      .positional('site', needed('the site (taactl node list)'))
+      .option('within', within('30m'))
+      .option('entry', entry),
+  async (flags, session) => {
+    const withinMs = millisecondsOf(flags.within);
+    const { holdDrill } = await import('./entry.js');
+    const { siteLossDrill } = await import('./site-loss.js');
+    await holdDrill(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
+  },
+);
+
+const leapSecond = command(
+  'leap-second',
+  'take a laboratory of this program, on this machine, through 23:59:60; the cluster only gets the entry',
+  (sub) =>
+    sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
+  async (flags, session) => {
+    const withinMs = millisecondsOf(flags.within);
+    const { holdDrill } = await import('./entry.js');
+    const { leapSecondDrill } = await import('./leap-second.js');
+    await holdDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
+  },
+);
+
+export const drillCommands = group(
+  'drill',
+  'drills that do the real thing, and leave their protocol in the register',
+  'restore, stop, site-loss, leap-second',
+  [restore, stop, siteLoss, leapSecond],
+);

@@ -1,0 +1,345 @@
+/** `taactl node …`: the members of the cluster: who they are, how far they are, and orders about them; what a stopped one's directory holds. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Argv } from 'yargs';
+import type { Connection } from '../../../../src/operator/connection.js';
+import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
+import type { Member } from '../../../../src/verify/members/membership.js';
+import { awaitedAttestation } from '../../order/attestation.js';
+import { inspectCommand } from './inspect.js';
+import { listCommand } from './list.js';
+import { checkBeforeProposing, rehearse, submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { isAddress, print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { bestView, leads, statusOfAll, unseenLeader, type StatusAnswer } from '../status.js';
+import { renderFields } from '../../cli/output/table.js';
+import { waitingIn } from '../../order/waiting.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
+
+/** An election, and the time that the old leader gives it. */
+const TRANSFER_DEADLINE_MS = 15_000;
+/** An election takes less, unless a majority is down. */
+const ELECTION_MS = 5_000;
+const ASK_AGAIN_MS = 500;
+
+const renewIssuing = command(
+  'renew-issuing <certificate>',
+  'put a new certificate for the issuing key of a member in force, or a new key; the node takes it up at once',
+  (sub) => withDryRun(sub).positional('certificate', needed('PEM certificate of taactl ca renew-issuing')),
+  async (flags, session) => {
+    const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+    const { certificate, identity } = readCertificateFile(flags.certificate);
+    const order = { command: 'renewIssuer', node: identity.name, certificate: certificate.der } as const;
+    await submitOrder(flags, session, order, null, [
+      ['node', identity.name],
+      ['next', 'taactl status says NO_ISSUING_KEY while the node lacks the file of a new key'],
+    ]);
+  },
+);
+
+export const nodeCommands = group(
+  'node',
+  'the nodes of the cluster',
+  'list, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
+  [
+    inspectCommand,
+    listCommand,
+    add,
+    replace,
+    remove,
+    promote,
+    renewIssuing,
+    transfer,
+    preferSite,
+    raiseVersion,
+  ],
+);
+
+// ---- orders --------------------------------------------------------------------------------------------------------
+
+function add(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'add <member>',
+    'order that a node joins; it gets its vote automatically once it has the whole log (a standby never)',
+    (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
+    (flags) =>
+      submit(flags, session, async (cluster) => ({
+        command: 'addNode',
+        member: await readMember(flags.member, cluster, flags.address),
+      })),
+  );
+}
+
+function replace(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'replace <node> <member>',
+    'order that a new node takes the place of a member, which leaves for good',
+    (sub) =>
+      withForce(
+        withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
+          'reason',
+          reason,
+        ),
+      ),
+    (flags) =>
+      submit(flags, session, async (cluster) => ({
+        command: 'replaceNode',
+        node: flags.node,
+        member: await readMember(flags.member, cluster, flags.address),
+        reason: flags.reason,
+      })),
+  );
+}
+
+function remove(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'remove <node>',
+    'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
+    (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', reason)),
+    (flags) =>
+      submit(flags, session, () =>
+        Promise.resolve({ command: 'removeNode', node: flags.node, reason: flags.reason }),
+      ),
+  );
+}
+
+function promote(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'promote <node>',
+    'make a standby a voter, once it has caught up',
+    (sub) => withDryRun(sub).positional('node', nodeName),
+    (flags) => submit(flags, session, () => Promise.resolve({ command: 'promoteNode', node: flags.node })),
+  );
+}
+
+const nodeName = needed('name of the member');
+const memberFile = needed('member.yaml of taactl ca issue --role node');
+
+/** The order cannot be changed, and at a mistyped address nobody would find the node. */
+const withAddress = <T>(cli: Argv<T>) =>
+  cli
+    .option('address', needed('host:port of its peers listener, as the other nodes reach it'))
+    .check(
+      ({ address }) =>
+        isAddress(address) ||
+        `--address: ${JSON.stringify(address)} is not host:port of its peers listener, e.g. 192.0.2.40:7401`,
+    );
+
+const withForce = <T>(cli: Argv<T>) =>
+  cli.option(
+    'force',
+    flag('order it even if no certificate can be issued until members that are down are back'),
+  );
+
+async function readMember(file: string, cluster: string, address: string): Promise<Member> {
+  const { readMemberFile } = await import('../../../../src/operator/genesis-making.js');
+  return readMemberFile(file, cluster, address);
+}
+
+async function submit(
+  flags: GlobalFlags & { readonly force?: boolean },
+  session: Session,
+  actOf: (cluster: string) => Promise<MembershipOrder>,
+): Promise<void> {
+  await withConnection(flags, session, async (connected) => {
+    const { connection, credentials } = connected;
+    const act = await actOf(connection.cluster);
+    await lookAhead(connection, session, act, flags.force);
+    if (flags.dryRun === true) return rehearse(flags, session, connected, [{ order: act }]);
+    await checkBeforeProposing(connection, session, act);
+    const { signAndSubmit } = await import('../../../../src/operator/ordering.js');
+    const committed = await signAndSubmit(connection, credentials.person, act);
+    const waiting = waitingIn(committed, session);
+    const node = 'member' in act ? act.member.id : act.node;
+    const document = {
+      command: act.command,
+      node,
+      leaf: String(committed.leaf),
+      raftIndex: String(committed.raftIndex),
+      committedBy: committed.node,
+      ...waiting?.json,
+    };
+    print(session, flags, document, () =>
+      renderFields([
+        ['ordered', act.command],
+        ['node', node],
+        ['record', `leaf ${committed.leaf}`],
+        ['committed by', committed.node],
+        ...(waiting?.fields ?? [['next', nextOf(act)] as const]),
+      ]),
+    );
+  });
+}
+
+/** No other change of the members is accepted before this one is in force, so a node that is lost meanwhile must be removed. */
+function nextOf(act: MembershipOrder): string {
+  const next = 'taactl node list shows when it is in force';
+  return act.command === 'promoteNode'
+    ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} takes it out`
+    : next;
+}
+
+/**
+ * Tells the consequences of an order before it is committed.
+ * @param isForced undefined for a command that cannot be forced
+ * @throws CliError if it would stop certificates and is not forced
+ */
+export async function lookAhead(
+  connection: Connection,
+  session: Session,
+  act: MembershipOrder,
+  isForced: boolean | undefined,
+): Promise<void> {
+  const { changeBy, fragilityAfter, missingToAttest } = await import('../../../../src/operator/fragility.js');
+  const answers = await (isForced === true ? statusOfAll(connection) : ledAnswers(connection, isForced));
+  const awaited = awaitedAttestation(answers);
+  if (awaited !== null) throw new CliError(exitCodes.failed, 'CHANGE_IN_PROGRESS', awaited);
+  const change = await changeBy(connection, act);
+  if (change === null) return;
+  const active = isForced === true ? null : activeMembers(answers);
+  if (active === null && isForced !== true)
+    session.stderr.write(
+      'taactl: the leader did not answer, so nobody said whether enough members run to sign this change; taactl node list\n',
+    );
+  const missing = active === null ? null : missingToAttest(change, active);
+  if (missing !== null) {
+    throw new CliError(
+      exitCodes.failed,
+      'TOO_FEW_SIGN',
+      `no certificate would be issued until ${missing} is back, whose signature this change needs; bring it back first, ` +
+        `or replace it before the others${isForced === undefined ? '' : '; --force orders it all the same'}`,
+    );
+  }
+  // Two voters tolerate no failure at all.
+  const fragility = fragilityAfter(change);
+  if (fragility !== null) session.stderr.write(`taactl: once this is in force, ${fragility}\n`);
+}
+
+/**
+ * The nodes' answers with that of the leader, who alone knows who is down. Followers may name one that has just died. If somebody leads
+ * who is not among the endpoints or does not answer us, theirs are all that there is.
+ * @throws CliError if nobody leads after some seconds
+ */
+async function ledAnswers(
+  connection: Connection,
+  isForced: boolean | undefined,
+): Promise<readonly StatusAnswer[]> {
+  const deadline = performance.now() + ELECTION_MS;
+  for (;;) {
+    const answers = await statusOfAll(connection);
+    const view = bestView(answers);
+    const isAsked = connection.nodes.some(({ endpoint }) => endpoint.node === view?.leader);
+    const isOver = performance.now() >= deadline;
+    if (view === undefined || leads(view) || (view.leader !== '' && (isOver || !isAsked))) return answers;
+    if (isOver)
+      throw new CliError(
+        exitCodes.notReachable,
+        'NO_QUORUM',
+        'nobody leads, so that nobody knows which members are down and whether this change would stop certificates; ' +
+          `taactl status says who does not answer${isForced === undefined ? '' : '; --force orders it all the same'}`,
+      );
+    await delay(ASK_AGAIN_MS);
+  }
+}
+
+/** Null if the leader did not answer: only the leader knows who is down. */
+function activeMembers(answers: readonly StatusAnswer[]): readonly string[] | null {
+  const view = bestView(answers);
+  if (view === undefined || !leads(view)) return null;
+  return view.nodes.flatMap(({ node, recentlyActive }) =>
+    recentlyActive || node === view.node ? [node] : [],
+  );
+}
+
+// ---- rolling upgrade -----------------------------------------------------------------------------------------------
+
+function raiseVersion(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'raise-version <next>',
+    'put a newer version of the replicated state machine in force, once every member runs a program that knows it',
+    (sub) =>
+      withDryRun(sub)
+        .positional('next', {
+          type: 'number',
+          demandOption: true,
+          describe: 'the next version: one step at a time',
+        })
+        .check(
+          ({ next }) => (Number.isSafeInteger(next) && next > 1) || 'the version is a whole number from 2 on',
+        ),
+    (flags) =>
+      submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
+        ['state machine', `version ${flags.next}: older programs cannot come back`],
+        ...(flags.next === 7
+          ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
+          : []),
+      ]),
+  );
+}
+
+// ---- leadership ----------------------------------------------------------------------------------------------------
+
+function transfer(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'transfer-leader [node]',
+    'hand leadership over, to the best voter if none is named',
+    (sub) => sub.positional('node', optional('name of the voter that is to lead')),
+    (flags) =>
+      withConnection(flags, session, async ({ connection }) => {
+        refuseTransfer(await statusOfAll(connection), flags.node ?? null);
+        const { value, node } = await connection.call(
+          'TransferLeadership',
+          { node: flags.node ?? '' },
+          TRANSFER_DEADLINE_MS,
+        );
+        const leader = value.leader === '' ? null : value.leader;
+        print(session, flags, { from: node, leader }, () =>
+          renderFields([
+            ['handed over by', node],
+            ['leader', leader ?? 'not known yet'],
+          ]),
+        );
+      }),
+  );
+}
+
+function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'prefer-site [site]',
+    'order at which site the leader should be: leadership goes there, and returns there after a failure',
+    (sub) =>
+      withDryRun(sub)
+        .positional('site', optional('site of a full member'))
+        .option('none', flag('anywhere: no site is preferred'))
+        .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),
+    async (flags) => {
+      const site = flags.site ?? null;
+      const leader =
+        site === null ? 'stays where it is' : `goes to ${site} once a node there has been up for a while`;
+      await submitOrder(flags, session, { command: 'preferSite', site }, null, [['leader', leader]]);
+    },
+  );
+}
+
+/** Refuses what the leader would only answer after a timeout, with LEADERSHIP_NOT_TAKEN. @throws CliError */
+function refuseTransfer(answers: readonly StatusAnswer[], successor: string | null): void {
+  const view = bestView(answers);
+  if (view === undefined) return;
+  const unseen = unseenLeader(view, answers);
+  if (unseen !== null) throw new CliError(exitCodes.notReachable, 'NOT_LEADER', unseen);
+  if (view.leader === '') {
+    const detail = 'nobody leads, so that there is nothing to hand over; taactl status says who is down';
+    throw new CliError(exitCodes.notReachable, 'NO_QUORUM', detail);
+  }
+  if (successor === null || !leads(view)) return;
+  const voters = view.nodes
+    .filter(
+      ({ node, standing, recentlyActive }) => standing === 'voter' && recentlyActive && node !== view.node,
+    )
+    .map(({ node }) => node);
+  if (successor === view.node) throw usageError(`${successor} leads already; name another voter, or none`);
+  if (!voters.includes(successor)) {
+    const others = voters.length === 0 ? 'nobody could' : `those that could are ${voters.join(', ')}`;
+    throw usageError(`${successor} is no voter that runs, and cannot lead; ${others}`);
+  }
+}

@@ -1,0 +1,136 @@
+/** `taactl node inspect --dir DIR`: what a node's data directory holds, offline, part by part; nothing is changed. */
+
+import type { Argv } from 'yargs';
+import { hexOf } from '../../../../src/base/bytes.js';
+import type { Inspection } from '../../../../src/store/index.js';
+import { jsonOf } from '../../cli/answers.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import type { Json } from '../../cli/output/output.js';
+import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { needed } from '../../cli/options.js';
+
+/** Entries that one call shows at most. */
+const MAX_ENTRIES = 10_000;
+
+export function inspectCommand(cli: Argv<GlobalFlags>, session: Session): Argv<GlobalFlags> {
+  return cli.command(
+    'inspect',
+    'dump and check the consensus log, guard, witness and ledger of a stopped node',
+    (sub) =>
+      sub
+        .option('dir', needed('the data directory'))
+        .option('from', { type: 'number', describe: 'first entry to show' })
+        .option('to', { type: 'number', describe: 'last entry to show' }),
+    async (flags) => {
+      const { inspectDirectory, StoreError } = await import('../../../../src/store/index.js');
+      try {
+        const range = rangeOf(flags.from, flags.to);
+        show(flags, session, flags.dir, await inspectDirectory(flags.dir, range));
+      } catch (error) {
+        if (error instanceof StoreError && /NOT_FOUND|INCOMPLETE|UNUSABLE/.test(error.code)) {
+          throw usageError(`--dir: ${error.message}`, { cause: error });
+        }
+        if (error instanceof StoreError) throw new CliError(exitCodes.failed, error.code, error.message);
+        throw error;
+      }
+    },
+  );
+}
+
+function rangeOf(from?: number, to?: number): { readonly from: number; readonly to: number } | null {
+  if (from === undefined && to === undefined) return null;
+  const first = from ?? 1;
+  const range = { from: first, to: to ?? first + MAX_ENTRIES - 1 };
+  if (!Number.isSafeInteger(range.from) || !Number.isSafeInteger(range.to) || range.from < 1) {
+    throw usageError('--from and --to are indexes of entries, from 1 on');
+  }
+  if (range.to < range.from || range.to - range.from >= MAX_ENTRIES) {
+    throw usageError(`--from … --to names between 1 and ${MAX_ENTRIES} entries`);
+  }
+  return range;
+}
+
+function show(flags: GlobalFlags, session: Session, path: string, found: Inspection): void {
+  const { identity, marker, log, findings } = found;
+  const document = {
+    verdict: findings.length === 0 ? 'intact' : 'damaged',
+    findings: [...findings],
+    usedByProcess: found.usedBy,
+    directory:
+      identity === null
+        ? null
+        : {
+            path,
+            cluster: identity.clusterId,
+            node: identity.nodeId,
+            incarnation: hexOf(identity.incarnation),
+            engine: identity.engine,
+          },
+    hardState: picked(found.hardState, 'term', 'vote', 'commit'),
+    trimmedTo: marker === null ? null : String(marker.index),
+    log:
+      log === null
+        ? null
+        : {
+            firstIndex: String(log.firstIndex),
+            lastIndex: String(log.lastIndex),
+            terms: log.termRuns.map((run) => picked(run, 'firstIndex', 'term')),
+          },
+    guard: picked(found.guard, 'term', 'vote', 'lastIndex', 'ledgerIndex'),
+    witness: picked(found.witness, 'size', 'root'),
+    ledger: picked(found.ledger, 'appliedIndex', 'size', 'complete'),
+    entries: found.entries.map(({ time, ...entry }) =>
+      picked({ ...entry, timeTaiNs: time }, 'index', 'term', 'kind', 'timeTaiNs', 'bytes', 'sha256'),
+    ),
+  };
+  print(session, flags, document, () => table(found, document.verdict));
+  if (findings.length > 0) session.exitCode = exitCodes.verificationFailed;
+}
+
+/** These fields, in this order. Numbers become decimal strings, whatever their size, and bytes become hex. */
+function picked<T extends object>(value: T | null, ...keys: readonly (keyof T & string)[]): Json {
+  if (value === null) return null;
+  const shown = (field: unknown): Json =>
+    typeof field === 'number' || typeof field === 'bigint' ? String(field) : jsonOf(field);
+  return Object.fromEntries(keys.map((key) => [key, shown(value[key])]));
+}
+
+const beside = (process: number): string =>
+  `process ${process} runs on it: only what was on disk was seen, and what it was writing may look damaged; stop it to be sure`;
+
+function table(found: Inspection, verdict: string): string {
+  const { identity, usedBy, hardState, marker, log, guard, witness, ledger, entries, findings } = found;
+  const promised = (value: { readonly term: number; readonly vote: string | null } | null): string =>
+    value === null ? 'cannot be read' : `term ${value.term}, vote ${value.vote ?? 'for nobody'}`;
+  const fields = renderFields([
+    ['verdict', verdict],
+    ...(usedBy === null ? [] : [['in use', beside(usedBy)] as const]),
+    ['node', identity === null ? '-' : `${identity.nodeId} of ${identity.clusterId} (${identity.engine})`],
+    ['log', log === null ? 'damaged' : `entries ${log.firstIndex} to ${log.lastIndex}`],
+    ['trimmed up to', marker === null ? 'cannot be read' : String(marker.index)],
+    ['promised', `${promised(hardState)}${hardState === null ? '' : `, committed ${hardState.commit}`}`],
+    ['guard', guard === null ? 'cannot be read' : `${promised(guard)}, last entry ${guard.lastIndex}`],
+    ['witness', witness === null ? 'nothing cosigned' : `size ${witness.size}`],
+    [
+      'ledger',
+      ledger === null
+        ? 'damaged'
+        : `${ledger.size} leaves, applied to entry ${ledger.appliedIndex}${ledger.complete ? '' : ', still being fetched'}`,
+    ],
+  ]);
+  const rows = renderTable<(typeof entries)[number]>(
+    [
+      { title: 'entry', value: ({ index }) => String(index), right: true },
+      { title: 'term', value: ({ term }) => String(term), right: true },
+      { title: 'kind', value: ({ kind }) => kind },
+      { title: 'cluster time', value: ({ time }) => String(time), right: true },
+      { title: 'bytes', value: ({ bytes }) => String(bytes), right: true },
+      { title: 'sha256', value: ({ sha256 }) => hexOf(sha256).slice(0, 16) },
+    ],
+    entries,
+  );
+  return [fields, ...(entries.length === 0 ? [] : [rows]), ...findings.map((finding) => `${finding}\n`)].join(
+    '\n',
+  );
+}

@@ -1,0 +1,150 @@
+/** `taactl node list`: the members, their progress, and whether a change of members is under way. */
+
+import { hexOf } from '../../../../src/base/bytes.js';
+import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
+import { jsonOf, yesNo } from '../../cli/answers.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { bestView, leads, preferenceOf, statusOfAll, unseenLeader, type StatusAnswer } from '../status.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+import { command } from '../../cli/options.js';
+
+export const listCommand = command(
+  'list',
+  'members with site, kind and progress',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      const answers = await statusOfAll(connection);
+      const view = bestView(answers);
+      const nodes = view === undefined ? [] : membersSeen(view, answers);
+      const document = {
+        seenBy: view?.node ?? null,
+        leader: view === undefined || view.leader === '' ? null : view.leader,
+        membership: {
+          version: view?.membershipVersion ?? null,
+          pending: view?.membershipPending ?? null,
+          attested: view?.membershipAttested ?? null,
+          awaits: view === undefined || view.membershipAwaits === '' ? null : view.membershipAwaits,
+          problem: view === undefined || view.membershipProblem === '' ? null : view.membershipProblem,
+        },
+        preferredSite: view === undefined || view.preferredSite === '' ? null : view.preferredSite,
+        criticalSites: view !== undefined && leads(view) ? view.criticalSites : null,
+        stateMachineVersion: view?.stateMachineVersion ?? null,
+        nodes: nodes.map((row) => ({
+          ...(jsonOf(row) as Record<string, never>),
+          incarnation: incarnationOf(row),
+        })),
+      };
+      print(session, flags, document, () =>
+        view === undefined
+          ? ''
+          : `${nodeTable(nodes, document.leader)}\n${remarks(view, unseenLeader(view, answers))}`,
+      );
+    }),
+);
+
+/** A member, with null for what the nodes that answered cannot know. */
+type MemberSeen = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {
+  readonly standing: string | null;
+  readonly recentlyActive: boolean | null;
+  readonly matchIndex: string | null;
+  readonly suspect: boolean | null;
+  /** Entries that it has not made durable yet. */
+  readonly lag: string | null;
+};
+
+/** Only the leader knows how far the others are. A damaged log is also reported by the node itself. */
+export function membersSeen(
+  view: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): readonly MemberSeen[] {
+  const suspects = answers.flatMap((answer) =>
+    'value' in answer && answer.value.impairments.includes('LOG_SUSPECT') ? [answer.node] : [],
+  );
+  return view.nodes.map((row) => {
+    const isKnown = leads(view) || row.node === view.node;
+    return {
+      ...row,
+      standing: isKnown ? row.standing : null,
+      recentlyActive: isKnown ? row.recentlyActive : null,
+      matchIndex: isKnown ? row.matchIndex : null,
+      suspect: suspects.includes(row.node) || (leads(view) ? row.suspect : null),
+      lag: leads(view) ? String(BigInt(view.lastIndex) - BigInt(row.matchIndex)) : null,
+    };
+  });
+}
+
+const incarnationOf = ({ incarnation }: Pick<MemberSeen, 'incarnation'>): string =>
+  hexOf(new Uint8Array(incarnation));
+
+function nodeTable(nodes: readonly MemberSeen[], leader: string | null): string {
+  const yesNoUnknown = (value: boolean | null): string => (value === null ? UNKNOWN : yesNo(value));
+  return renderTable<MemberSeen>(
+    [
+      { title: 'node', value: (row) => row.node },
+      { title: 'site', value: (row) => row.site },
+      { title: 'kind', value: (row) => row.kind },
+      { title: 'takes part as', value: partOf },
+      { title: 'leads', value: (row) => yesNo(row.node === leader) },
+      { title: 'active', value: (row) => yesNoUnknown(row.recentlyActive) },
+      { title: 'suspect', value: (row) => yesNoUnknown(row.suspect) },
+      { title: 'durable', detail: true, value: (row) => row.matchIndex ?? UNKNOWN, right: true },
+      { title: 'lag', value: (row) => row.lag ?? UNKNOWN, right: true },
+      { title: 'cosigned', detail: true, value: (row) => row.cosignedSize, right: true },
+      { title: 'program', value: programOf },
+      { title: 'directory', detail: true, value: (row) => incarnationOf(row).slice(0, 8) || '-' },
+    ],
+    nodes,
+  );
+}
+
+const UNKNOWN = 'unknown';
+
+/** The program version reported at the last start, and the newest state machine version that it supports. */
+const programOf = ({ programVersion, supportsVersion }: MemberSeen): string =>
+  programVersion === '' ? '-' : `${programVersion} (state machine ${supportsVersion})`;
+
+const partOf = ({ inForce, standing }: MemberSeen): string =>
+  inForce ? (standing ?? UNKNOWN) || '-' : `joining${standing ? ` (${standing})` : ''}`;
+
+function remarks(view: GetStatusResponse__Output, unseen: string | null): string {
+  const missing: readonly [string, string][] = unseen === null ? [] : [['leader', unseen]];
+  return renderFields([
+    ...missing,
+    ...preferenceOf(view),
+    ['state machine', stateMachine(view)],
+    ['change', changeOf(view)],
+    ['one site may fail', survivalOf(view)],
+  ]);
+}
+
+function changeOf(view: GetStatusResponse__Output): string {
+  const { membershipPending, membershipAttested, membershipAwaits, membershipProblem } = view;
+  if (!membershipPending)
+    return membershipAttested ? 'none' : 'in force, waits for the checkpoint that attests it';
+  if (membershipProblem !== '') return `waits: ${membershipProblem}`;
+  return membershipAwaits === '' ? 'under way' : `waits for ${membershipAwaits} to connect`;
+}
+
+/** Only the leader knows which members are down. */
+export function survivalOf(view: GetStatusResponse__Output): string {
+  const { criticalSites, leader } = view;
+  if (!leads(view))
+    return leader === '' ? `${UNKNOWN}: nobody leads` : `${UNKNOWN}: the leader did not answer`;
+  return criticalSites.length === 0
+    ? 'yes, any'
+    : `no: the loss of ${criticalSites.join(' or ')} stops the service`;
+}
+
+/** The version in force, and what prevents raising it. */
+function stateMachine({ stateMachineVersion, nodes }: GetStatusResponse__Output): string {
+  const next = stateMachineVersion + 1;
+  const behind = nodes.filter(({ supportsVersion }) => supportsVersion < next).map(({ node }) => node);
+  const supported = Math.min(...nodes.map(({ supportsVersion }) => supportsVersion));
+  if (behind.length === 0)
+    return `version ${stateMachineVersion}; every member knows ${supported}: raise-version ${next}`;
+  return behind.length === nodes.length
+    ? `version ${stateMachineVersion}`
+    : `version ${stateMachineVersion}; ${next} is not known yet to ${behind.join(', ')}`;
+}

@@ -1,0 +1,211 @@
+/** `taactl notice …`: what subscribers are told, and by whom: most of it the cluster tells by itself. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { noticeKinds } from '../../../../src/authority/subscribers/notice-kinds.js';
+import { contactFault, languages } from '../../../../src/authority/subscribers/details.js';
+import { fileKinds, readNamedText } from '../../../../src/files/named-file.js';
+import { parseTemplate, TemplateError } from '../../../../src/notices/template.js';
+import { variablesOf } from '../../../../src/notices/variables.js';
+import { builtinText } from '../../../../src/notices/index.js';
+import { emailOf } from './addresses.js';
+import { mailTestRows, mailTestText } from './mail-test.js';
+import { parseInstant } from '../../cli/durations.js';
+import { command, group, optional, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { exitCodes, usageError } from '../../cli/outcome.js';
+import { print, wholeNumber, withConnection } from '../../cli/settings.js';
+import { renderTable } from '../../cli/output/table.js';
+
+const subscriber = optional('only this subscriber; default: all of them');
+
+// ---- list, show ----------------------------------------------------------------------------------------------------
+
+const list = command(
+  'list',
+  'notices of the last 30 days, newest first',
+  (sub) =>
+    sub
+      .option('subscriber', subscriber)
+      .option('count', { type: 'number', default: 20, describe: 'at most so many' }),
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      await connection.askNewest();
+      const count = wholeNumber('--count', flags.count, 1, 1_000);
+      const { value } = await connection.call('ListNotices', { subscriber: flags.subscriber ?? '', count });
+      const notices: { notice: string; topic: string; subject: string; subscribers: string[] }[] = [];
+      // One after the other: a node limits how much it is asked at once.
+      for (const { notice, subscribers } of value.notices) {
+        const { topic, subject } = (await connection.call('GetNotice', { notice })).value;
+        notices.push({ notice, topic, subject, subscribers });
+      }
+      print(session, flags, { notices }, () =>
+        renderTable(
+          [
+            { title: 'notice', value: (row) => row.notice, right: true },
+            { title: 'topic', value: (row) => row.topic },
+            { title: 'to', value: (row) => row.subscribers.join(', ') || 'all' },
+            { title: 'subject', value: (row) => row.subject },
+          ],
+          notices,
+        ),
+      );
+    }),
+);
+
+const show = command(
+  'show <notice>',
+  'a notice as its reader gets it',
+  (sub) =>
+    sub
+      .positional('notice', {
+        type: 'number',
+        demandOption: true,
+        describe: 'its number (taactl notice list)',
+      })
+      .option('subscriber', optional('as this subscriber reads it; default: in English')),
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      const notice = wholeNumber('NOTICE', flags.notice, 0);
+      const { value } = await connection.call('GetNotice', { notice, subscriber: flags.subscriber ?? '' });
+      const { topic, subject, text, values } = value;
+      print(
+        session,
+        flags,
+        { notice: String(notice), topic, subject, text, values },
+        () => `${subject}\n\n${text}`,
+      );
+    }),
+);
+
+// ---- send ----------------------------------------------------------------------------------------------------------
+
+const send = command(
+  'send <about>',
+  'tell subscribers of a planned interruption, of an expected recovery, or that a published document changes',
+  (sub) =>
+    withDryRun(sub)
+      .positional('about', {
+        choices: ['interruption', 'recovery', 'disclosure'] as const,
+        demandOption: true,
+        describe: 'what it is about',
+      })
+      .option('from', optional('when it begins, or is in force: 2027-01-10T03:00+09:00'))
+      .option('until', optional('when it ends, or when the service is expected to recover'))
+      .option('site', optional('only this site is concerned'))
+      .option('subscriber', subscriber)
+      .option('message', optional('what else they should know, in your words')),
+  async (flags, session) => {
+    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { about } = flags;
+    const period = {
+      interruption: ['from', 'until'],
+      recovery: ['until'],
+      disclosure: ['from'],
+    } as const satisfies Record<typeof about, readonly ('from' | 'until')[]>;
+    const given = (['from', 'until'] as const).filter((name) => flags[name] !== undefined);
+    if (given.join() !== period[about].join())
+      throw usageError(
+        `${about} needs ${period[about].map((name) => `--${name}`).join(' and ')}, and no other time`,
+      );
+    const instant = (name: 'from' | 'until') =>
+      flags[name] === undefined ? null : parseInstant(`--${name}`, flags[name]);
+    const details = flags.message === undefined ? null : detailsOf(Buffer.from(flags.message));
+    const order: Order = {
+      command: 'sendNotice',
+      about,
+      subscriber: flags.subscriber ?? null,
+      site: flags.site ?? null,
+      from: instant('from'),
+      until: instant('until'),
+      details: details === null ? null : details.hash,
+    };
+    await submitOrder(flags, session, order, details, [['told', flags.subscriber ?? 'all subscribers']]);
+  },
+);
+
+// ---- test ----------------------------------------------------------------------------------------------------------
+
+/** A node gives up after 60 s. */
+const TEST_DEADLINE_MS = 70_000;
+
+const test = command(
+  'test',
+  'send a test e-mail from every node, through its mail server',
+  (sub) =>
+    sub.option('to', optional('recipient; one outside your domain also tests relaying. Default: the sender')),
+  async (flags, session) => {
+    const to = flags.to === undefined ? '' : emailOf(flags.to);
+    const fault = flags.to === undefined ? null : contactFault({ way: 'email', address: to }, false);
+    if (fault !== null) throw usageError(`--to: ${JSON.stringify(flags.to)} ${fault}`);
+    await withConnection(flags, session, async ({ connection }) => {
+      const { value: status } = await connection.call('GetStatus', {});
+      const answers = await connection.callAll('TestMail', { to }, TEST_DEADLINE_MS);
+      const nodes = mailTestRows(status.nodes, answers);
+      print(session, flags, { nodes }, () => mailTestText(nodes));
+      if (nodes.some(({ result }) => result === 'failed')) session.exitCode = exitCodes.failed;
+      else if (nodes.some(({ result }) => result === 'not tested'))
+        session.exitCode = exitCodes.notFullyChecked;
+    });
+  },
+);
+
+// ---- texts ---------------------------------------------------------------------------------------------------------
+
+const topic = { choices: noticeKinds, demandOption: true, describe: 'of the notices' } as const;
+const language = { choices: languages, demandOption: true, describe: 'of the text' } as const;
+
+const showText = command(
+  'show <topic> <language>',
+  'the built-in text, to begin with, and what it can mention',
+  (sub) => sub.positional('topic', topic).positional('language', language),
+  (flags, session) => {
+    const [kind, of] = [flags.topic, flags.language];
+    const document = { topic: kind, language: of, variables: variablesOf(kind), text: builtinText(kind, of) };
+    print(session, flags, document, () => `${document.text}\n`);
+  },
+);
+
+const setText = command(
+  'set <topic> <language> [file]',
+  'order another text; without a file, the built-in one again',
+  (sub) =>
+    withDryRun(sub)
+      .positional('topic', topic)
+      .positional('language', language)
+      .positional('file', optional('its first line is the subject; {device} and others stand for values')),
+  async (flags, session) => {
+    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const text = flags.file === undefined ? null : readNamedText(flags.file, fileKinds.configuration);
+    if (text !== null) requireTemplate(flags.file ?? '', () => parseTemplate(flags.topic, text));
+    const details = text === null ? null : detailsOf(Buffer.from(text));
+    await submitOrder(
+      flags,
+      session,
+      {
+        command: 'setNoticeText',
+        kind: flags.topic,
+        language: flags.language,
+        details: details === null ? null : details.hash,
+      },
+      details,
+    );
+  },
+);
+
+/** Now, and not when the first message is due. @throws CliError usage */
+function requireTemplate(file: string, read: () => unknown): void {
+  try {
+    read();
+  } catch (cause) {
+    if (!(cause instanceof TemplateError)) throw cause;
+    throw usageError(`${file}, ${cause.message}`, { cause });
+  }
+}
+
+export const noticeCommands = group('notice', 'what subscribers are told', 'list, show, send, test, text', [
+  list,
+  show,
+  send,
+  test,
+  group('notice text', 'the texts of notices', 'show, set', [showText, setText]),
+]);

@@ -1,0 +1,176 @@
+/** `taactl policy …`: the policy of the cluster, and the file that holds a policy or a change of it. */
+
+import type { PolicyChange } from '../../../../src/authority/policy.js';
+import { durNs } from '../../../../src/time/types.js';
+import type { CborObject } from '../../../../src/base/cbor.js';
+import { DRILL_DAYS, drills } from '../../../../src/register/drills.js';
+import { jsonOf } from '../../cli/answers.js';
+import { auditFields } from '../client/list.js';
+import { peopleOf, warnWithoutSpare } from '../../order/approvers.js';
+import { formatNs, formatSpan, parseDuration } from '../../cli/durations.js';
+import { submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { requireHarmless } from './gaps.js';
+import { signaturesText } from '../../order/changes.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+import { command, group, needed, withDryRun } from '../../cli/options.js';
+
+const show = command(
+  'show',
+  'the policy in force, with its version',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      await connection.askNewest();
+      const { value } = await connection.call('GetPolicy', {});
+      print(session, flags, jsonOf(value), () =>
+        renderFields([
+          ['version', value.version],
+          ...auditFields(value.audit),
+          ['alarm of a clock', `±${formatNs(BigInt(value.taaAlarmNs))}`],
+          ['stop of a clock', `±${formatNs(BigInt(value.taaStopNs))}`],
+          ['confirmed by', value.confirmBy],
+          ['notice before a suspension', formatSpan(BigInt(value.suspensionNoticeNs))],
+          ['notice before the end', formatSpan(BigInt(value.terminationNoticeNs))],
+          ['policy OID', value.policyOid],
+          ['source OID', value.sourceOid === '' ? '-' : value.sourceOid],
+          ['source', value.sourceName],
+          ...value.approvals.map(({ orders, signatures, roles }): [string, string] => [
+            `signatures: ${orders}`,
+            signaturesText(signatures, roles),
+          ]),
+          // A node of an earlier release does not say it.
+          ...(value.reportDay === 0
+            ? []
+            : [['monthly reports', `on day ${value.reportDay} of the next month`] as const]),
+          ...value.drillDays.map(({ drill, days }) => [`drill ${drill}`, `every ${days} days`] as const),
+        ]),
+      );
+    }),
+);
+
+const change = command(
+  'change <file>',
+  'order a change of the policy; it applies to audits measured from then on',
+  (sub) =>
+    withDryRun(sub)
+      .positional('file', needed('YAML with what is to change'))
+      .option('based-on', {
+        type: 'number',
+        demandOption: true,
+        describe: 'version shown by policy show; refused if somebody has changed the policy since',
+      })
+      .check(
+        ({ 'based-on': basedOn }) =>
+          (Number.isSafeInteger(basedOn) && basedOn > 0) ||
+          '--based-on: a version is a whole number from 1 on',
+      ),
+  async (flags, session) => {
+    const { basedOn } = flags;
+    const act = { command: 'setClusterPolicy', basedOn, change: await changeIn(flags.file) } as const;
+    await submitOrder(flags, session, act, null, async (connected) => {
+      await requireHarmless(connected, act.change);
+      const { approvals } = act.change;
+      if (approvals !== undefined) warnWithoutSpare(session, await peopleOf(connected.connection), approvals);
+      return [['policy', `version ${basedOn + 1}`]];
+    });
+  },
+);
+
+/** @throws CliError usage */
+async function changeIn(file: string): Promise<PolicyChange> {
+  const { readChange } = await import('../../../../src/authority/policy.js');
+  const { encode } = await import('../../../../src/base/cbor.js');
+  const { decodeMap, parse } = await import('../../../../src/base/cbor-reader.js');
+  const policy = await policyIn(file);
+  if (Object.keys(policy).length === 0) throw usageError(`${file} changes nothing`);
+  const read = parse(() => decodeMap(encode(policy), file, readChange));
+  if (!read.ok) throw usageError(read.error.message);
+  return read.value;
+}
+
+// ---- the file ------------------------------------------------------------------------------------------------------
+
+const auditLengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'];
+const lengths = ['taaAlarm', 'taaStop', 'suspensionNotice', 'terminationNotice'];
+const classes = ['permits', 'routine'];
+const texts = ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'];
+
+/** Lengths are written as in flags: 500ms. @throws CliError usage for an unknown key or a value that cannot be */
+export async function policyIn(file: string): Promise<CborObject> {
+  const { readYamlMap } = await import('../../../../src/operator/genesis-making.js');
+  const map = readYamlMap(file);
+  const policy: Record<string, CborObject[string]> = {};
+  for (const [key, value] of Object.entries(map)) {
+    if (key === 'audit' && typeof value === 'object' && value !== null) {
+      policy[key] = Object.fromEntries(
+        Object.entries(value).map(([inner, length]) => {
+          if (!auditLengths.includes(inner)) throw unknownKey(file, `audit.${inner}`, auditLengths);
+          return [inner, durNs(parseDuration(`${file}: audit.${inner}`, String(length)))];
+        }),
+      );
+    } else if (lengths.includes(key)) policy[key] = parseDuration(`${file}: ${key}`, String(value));
+    else if (texts.includes(key)) policy[key] = textOf(file, key, value);
+    else if (key === 'approvals') policy[key] = approvalsIn(file, value);
+    else if (key === 'reportDay') policy[key] = dayIn(file, value);
+    else if (key === 'drillDays') policy[key] = drillDaysIn(file, value);
+    else throw unknownKey(file, key, ['audit', ...lengths, ...texts, 'approvals', 'reportDay', 'drillDays']);
+  }
+  return policy;
+}
+
+/** @throws CliError usage */
+function dayIn(file: string, value: unknown): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 28) return value;
+  throw usageError(`${file}: reportDay is the day of the next month on which reports are made, 1 to 28`);
+}
+
+/** @throws CliError usage */
+function drillDaysIn(file: string, value: unknown): CborObject {
+  if (typeof value !== 'object' || value === null)
+    throw usageError(`${file}: drillDays: write restore: 92 below it`);
+  const { least, most } = DRILL_DAYS;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, days]: [string, unknown]) => {
+      if (!drills.some((drill) => drill === name)) throw unknownKey(file, `drillDays.${name}`, drills);
+      if (typeof days === 'number' && Number.isInteger(days) && days >= least && days <= most)
+        return [name, days];
+      throw usageError(`${file}: drillDays.${name} is a number of days without a unit, ${least} to ${most}`);
+    }),
+  );
+}
+
+/**
+ * By class of orders: how many must sign, `permits: 2`, or also in which roles people approve, `permits: {signatures: 2, roles: [admin]}`.
+ * @throws CliError usage
+ */
+function approvalsIn(file: string, value: unknown): CborObject {
+  if (typeof value !== 'object' || value === null)
+    throw usageError(`${file}: approvals: write permits: 2 below it`);
+  return Object.fromEntries(
+    Object.entries(value).map(([name, needed]: [string, unknown]) => {
+      if (!classes.includes(name)) throw unknownKey(file, `approvals.${name}`, classes);
+      return [
+        name,
+        typeof needed === 'number' ? { signatures: needed, roles: ['admin'] } : (needed as CborObject),
+      ];
+    }),
+  );
+}
+
+/** YAML takes 1.2 for a number. @throws CliError usage */
+function textOf(file: string, key: string, value: unknown): string {
+  if (typeof value === 'string') return value;
+  throw usageError(`${file}: ${key} must be a text; put it in quotes: ${key}: "${String(value)}"`);
+}
+
+const unknownKey = (file: string, key: string, known: readonly string[]): CliError =>
+  new CliError(exitCodes.usage, 'USAGE', `${file}: ${key} is not possible; the keys are ${known.join(', ')}`);
+
+export const policyCommands = group(
+  'policy',
+  'the policy of the cluster: limits, lengths, and what certificates say',
+  'show, change',
+  [show, change],
+);

@@ -1,0 +1,240 @@
+/** `taactl practice …`: the TAA policy (運用規程), which a TAA writes, publishes, and keeps true. `taactl policy` is what nodes enforce. */
+
+import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { dayText } from '../../../../src/files/written-day.js';
+import type { Version } from '../../../../src/practice/version.js';
+import { documentMaker } from '../register/entry-options.js';
+import { command, flag, group, needed, optional, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes } from '../../cli/outcome.js';
+import {
+  print,
+  printFields,
+  wholeNumber,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
+import { printable, renderTable } from '../../cli/output/table.js';
+
+const directory = needed('directory with policy.ja.md, policy.en.md, or both');
+const out = needed('new directory for the files');
+
+const writeFiles = async (to: string, files: readonly { name: string; contents: string | Uint8Array }[]) => {
+  const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+  const placed = files.map(({ name, contents }) => ({ file: join(to, name), contents }));
+  refuseExisting(placed.map(({ file }) => file));
+  writeTogether(placed, to);
+  return placed.map(({ file }) => file);
+};
+
+const printFiles = (session: Session, flags: GlobalFlags, files: readonly string[], next: string): void =>
+  print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
+
+async function writtenFor(session: Session, from: string) {
+  const { writtenIn } = await import('./versions.js');
+  return writtenIn(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
+}
+
+const draft = command(
+  'draft',
+  'write a TAA policy to begin with, in Japanese and English; what only you know is marked',
+  (sub) => sub.option('out', out).option('published', flag('begin with the newest version of the cluster')),
+  async (flags, session) => {
+    const { fileOf, versionsIn } = await import('./versions.js');
+    const texts = flags.published
+      ? await withConnection(
+          flags,
+          session,
+          async (connected) => (await versionsIn(connected, Infinity))[0].texts,
+        )
+      : ([
+          { language: 'ja', source: (await import('../../../../src/practice/draft-ja.js')).japaneseDraft },
+          { language: 'en', source: (await import('../../../../src/practice/draft-en.js')).englishDraft },
+        ] as const);
+    const files = texts.map(({ language, source }) => ({ name: fileOf('', language), contents: source }));
+    const next = `Edit them, then: taactl practice check ${printable(flags.out)}`;
+    printFiles(session, flags, await writeFiles(flags.out, files), next);
+  },
+);
+
+async function printDifference(
+  session: Session,
+  flags: GlobalFlags,
+  older: Version,
+  newer: Version,
+): Promise<void> {
+  const { differenceOf } = await import('../../../../src/practice/difference.js');
+  const textOf = ({ texts }: Version, of: string): string =>
+    texts.find(({ language }) => language === of)?.text ?? '';
+  const changes = ['ja', 'en'].flatMap((language) =>
+    differenceOf(textOf(older, language), textOf(newer, language)).map(({ heading, lines }) => ({
+      language,
+      heading,
+      lines: lines.map((line) => ({ ...line })),
+    })),
+  );
+  const sections = changes.map(({ heading, lines }) =>
+    [heading, ...lines.map(({ mark, text }) => `${mark} ${text}`)].map(printable).join('\n'),
+  );
+  print(session, flags, { older: older.number, newer: newer.number, changes }, () =>
+    sections.length === 0 ? `no text differs from version ${older.number}\n` : `${sections.join('\n\n')}\n`,
+  );
+}
+
+const check = command(
+  'check <directory>',
+  'say what is still missing, and what would differ from the published version',
+  (sub) =>
+    sub.positional('directory', directory).option('page', optional('new HTML file: the page as it would be')),
+  async (flags, session) => {
+    const written = await writtenFor(session, flags.directory);
+    const { publishedIn, termsOf } = await import('./versions.js');
+    const { versionOf } = await import('./publish.js');
+    await withConnection(flags, session, async (connected) => {
+      const last = (await publishedIn(connected))?.newest ?? null;
+      const version = versionOf({}, written, last, await termsOf(connected));
+      const { pageOf } = await import('../../../../src/practice/page.js');
+      const { writeTogether } = await import('../../../../src/operator/new-files.js');
+      if (flags.page !== undefined) writeTogether([{ file: flags.page, contents: pageOf(version) }]);
+      if (last === null) printFields(session, flags, { items: 'all there', version: version.number });
+      else await printDifference(session, flags, last, version);
+    });
+  },
+);
+
+const publish = command(
+  'publish <directory>',
+  'register a new version, and tell the subscribers; refused while an item is missing',
+  (sub) =>
+    withDryRun(sub)
+      .positional('directory', directory)
+      .option('url', optional('where everybody can read it; the nodes watch this page. Default: as before'))
+      .option('from', optional('day (in Japan) from which it is in force; default: at once'))
+      .option('summary', optional('what changed, for its list of revisions'))
+      .option('responsible', optional('who looks at it again once a year. Default: as before')),
+  async (flags, session) => {
+    const written = await writtenFor(session, flags.directory);
+    const { publication } = await import('./publish.js');
+    const make = await documentMaker(flags, session);
+    await submitOrder(flags, session, (connected) => publication(connected, flags, written, make), null, [
+      ['next', 'put the files of taactl practice export on your web server'],
+    ]);
+  },
+);
+
+const list = command(
+  'list',
+  'the published versions, and whether the newest still says what is in force',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { termsOf, versionsIn } = await import('./versions.js');
+      const { outdatedIn } = await import('../../../../src/practice/terms.js');
+      const [newest] = await versionsIn(connected, Infinity);
+      const outdated = [...outdatedIn(newest.stated, await termsOf(connected))];
+      const versions = [newest, ...newest.earlier].map(({ number, from, summary }) => ({
+        number,
+        from: dayText(from),
+        summary,
+      }));
+      const standing =
+        outdated.length === 0 ? '' : `OUTDATED: ${outdated.join(', ')} changed since; publish it again\n`;
+      print(session, flags, { url: newest.url, outdated, versions }, () => {
+        const table = renderTable(
+          [
+            { title: 'version', value: ({ number }) => String(number), right: true },
+            { title: 'in force from', value: ({ from }) => from },
+            { title: 'what changed', value: ({ summary }) => summary || '-' },
+          ],
+          versions,
+        );
+        return `${table}\n${printable(newest.url)}\n${standing}`;
+      });
+    }),
+);
+
+const diff = command(
+  'diff [older] [newer]',
+  'what changed between two versions; default: the last two',
+  (sub) => sub.positional('older', { type: 'number' }).positional('newer', { type: 'number' }),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { versionsIn } = await import('./versions.js');
+      const given = (name: 'older' | 'newer') =>
+        flags[name] === undefined ? undefined : wholeNumber(name, flags[name], 1);
+      const versions = await versionsIn(connected);
+      const newest = versions[0].number;
+      const numbered = (wanted: number): Version => {
+        const found = versions.find(({ number }) => number === wanted);
+        if (found !== undefined) return found;
+        throw new CliError(
+          exitCodes.failed,
+          'NOT_FOUND',
+          `there is no version ${wanted}; the newest is ${newest}`,
+        );
+      };
+      await printDifference(
+        session,
+        flags,
+        numbered(given('older') ?? Math.max(1, newest - 1)),
+        numbered(given('newer') ?? newest),
+      );
+    }),
+);
+
+/**
+ * A file there that is the page of some version is kept or replaced, so that a directory that is being served can be brought up to date.
+ * Any other file is somebody's work, and is not overwritten.
+ */
+async function writePages(
+  to: string,
+  pages: readonly { name: string; contents: Uint8Array }[],
+): Promise<readonly string[]> {
+  const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+  const placed = pages.map(({ name, contents }) => ({ file: join(to, name), contents }));
+  const isOurs = (file: string): boolean => {
+    const there = existsSync(file) && statSync(file).isFile() ? readFileSync(file) : null;
+    return pages.some(({ contents }) => there?.equals(contents));
+  };
+  const [earlier, fresh] = [
+    placed.filter(({ file }) => isOurs(file)),
+    placed.filter(({ file }) => !isOurs(file)),
+  ];
+  refuseExisting(fresh.map(({ file }) => file));
+  writeTogether(fresh, to);
+  for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {
+    // The web server must never see half a page.
+    rmSync(`${file}.new`, { force: true });
+    writeTogether([{ file: `${file}.new`, contents }]);
+    renameSync(`${file}.new`, file);
+  }
+  return placed.map(({ file }) => file).sort();
+}
+
+const exportCommand = command(
+  'export',
+  'write the pages for a web server: index.html is the newest version, and the earlier ones lie beside it',
+  (sub) => sub.option('out', needed('directory for the pages: a new one, or that of an earlier export')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { versionsIn } = await import('./versions.js');
+      const { fetchDocument } = await import('../../../../src/operator/documents.js');
+      const { pageName } = await import('../../../../src/practice/page.js');
+      const versions = await versionsIn(connected);
+      const pages = [];
+      for (const { number, page } of versions)
+        pages.push({ name: pageName(number), contents: await fetchDocument(connected.connection, page) });
+      const index = pages.slice(0, 1).map(({ contents }) => ({ name: 'index.html', contents }));
+      const next = `Serve them unchanged at ${printable(versions[0].url)}`;
+      printFiles(session, flags, await writePages(flags.out, [...pages, ...index]), next);
+    }),
+);
+
+export const practiceCommands = group(
+  'practice',
+  'the TAA policy (運用規程): the statement of your practice that everybody can read',
+  'draft, check, publish, list, diff, export',
+  [draft, check, publish, list, diff, exportCommand],
+);

@@ -1,0 +1,125 @@
+/** `taactl practice publish`: a new version of the TAA policy, as a step of its entry in the register. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { bytesOf } from '../../../../src/base/bytes.js';
+import { dayText } from '../../../../src/files/written-day.js';
+import type { Document } from '../../../../src/operator/documents.js';
+import { pageName, pageOf } from '../../../../src/practice/page.js';
+import type { Terms } from '../../../../src/practice/terms.js';
+import {
+  encodeVersion,
+  MAX_SUMMARY,
+  MAX_URL,
+  nextVersion,
+  type Version,
+} from '../../../../src/practice/version.js';
+import { MAX_FILES } from '../../../../src/register/entry.js';
+import { entryKinds } from '../../../../src/register/kinds.js';
+import { parseInstant } from '../../cli/durations.js';
+import { responsibleAs, surroundingOf } from '../register/entry-names.js';
+import { parseDay, sendAll, textsDocument } from '../register/entry-options.js';
+import { keptDocuments, withTexts } from '../register/entries.js';
+import { usageError } from '../../cli/outcome.js';
+import { publishedIn, termsOf, type Published, type Written } from './versions.js';
+import type { Connected } from '../../cli/settings.js';
+
+export interface PublishFlags {
+  readonly url?: string | undefined;
+  readonly from?: string | undefined;
+  readonly summary?: string | undefined;
+  readonly responsible?: string | undefined;
+}
+
+const JST_MS = 9 * 3_600_000;
+const todayInJapan = (): number => Math.floor((Date.now() + JST_MS) / 86_400_000);
+
+/** What the texts would become now. @throws CliError usage */
+export function versionOf(
+  flags: PublishFlags,
+  written: readonly Written[],
+  last: Version | null,
+  terms: Terms,
+): Version {
+  const { summary = '' } = flags;
+  if (summary.length > MAX_SUMMARY) throw usageError(`--summary has at most ${MAX_SUMMARY} characters`);
+  const from = flags.from === undefined ? todayInJapan() : parseDay('--from', flags.from);
+  if (from < todayInJapan()) throw usageError('--from: a policy cannot be in force before it is published');
+  return nextVersion(last, { from, summary, url: urlOf(flags.url ?? last?.url ?? '') }, written, terms);
+}
+
+/** @throws CliError usage */
+function urlOf(text: string): string {
+  if (text === '') return text;
+  const url = URL.parse(text.trim());
+  if (url === null || !['https:', 'http:'].includes(url.protocol) || url.href.length > MAX_URL)
+    throw usageError(`--url: ${text} is no address of a page; write it like https://taa.example.jp/policy/`);
+  if (url.username !== '' || url.password !== '')
+    throw usageError('--url: everybody must be able to read the page; give an address without a password');
+  return url.href;
+}
+
+/** Sends the version and its page to the nodes. @returns the order that puts them in force @throws CliError usage */
+export async function publication(
+  connected: Connected,
+  flags: PublishFlags,
+  written: readonly Written[],
+  make: (bytes: Uint8Array) => Document,
+): Promise<Order> {
+  const published = await publishedIn(connected);
+  const newest = published?.newest ?? null;
+  const entry = published === null ? null : await withTexts(connected, published.entry);
+  const version = versionOf(flags, written, newest, await termsOf(connected));
+  requireNews(version, flags, published);
+  const page = make(bytesOf(pageOf(version)));
+  const before = newest === null ? null : (entry?.documents[0] ?? null);
+  const document = make(encodeVersion({ ...version, page: page.hash, before }));
+  const who =
+    flags.responsible === undefined
+      ? entry
+      : responsibleAs(flags.responsible, await surroundingOf(connected));
+  // The oldest leave the list of the entry; the versions after them still name them.
+  const kept = entry === null ? [] : keptDocuments(entry);
+  const files = [
+    { hash: document.hash, name: `version-${version.number}.cbor` },
+    { hash: page.hash, name: pageName(version.number) },
+    ...kept,
+  ].slice(0, MAX_FILES);
+  const title = `${entryKinds['taa-policy'].ja} ${entryKinds['taa-policy'].en} ${version.number}`;
+  const texts = textsDocument(
+    { title, people: who?.people ?? '', note: version.summary, files: files.map(({ name }) => name) },
+    make,
+  );
+  await sendAll(connected, [page, document, texts]);
+  const fields = {
+    responsible: who?.responsible ?? null,
+    from: version.from,
+    since: flags.from === undefined ? null : parseInstant('--from', `${dayText(version.from)}T00:00+09:00`),
+    documents: files.map(({ hash }) => hash),
+    texts: texts.hash,
+  };
+  return entry === null
+    ? { command: 'openEntry', entries: [{ kind: 'taa-policy', fields }] }
+    : {
+        command: 'changeEntry',
+        entry: entry.number,
+        kind: entry.kind,
+        after: entry.changed,
+        stage: entry.stage,
+        change: fields,
+      };
+}
+
+/** @throws CliError usage */
+function requireNews(version: Version, flags: PublishFlags, published: Published | null): void {
+  if (version.url === '') throw usageError('give --url: the address at which everybody can read the policy');
+  if (published === null && flags.responsible === undefined)
+    throw usageError('give --responsible: who looks at the policy again once a year');
+  const last = published?.newest ?? null;
+  if (last === null) return;
+  const said = ({ url, texts }: Version): string => JSON.stringify([url, texts.map(({ text }) => text)]);
+  if (said(last) === said(version))
+    throw usageError(
+      `version ${last.number} says the same; if you only reviewed it: taactl register change ${published?.entry.number} --from ${dayText(todayInJapan())}`,
+    );
+  if (version.summary === '') throw usageError('give --summary: what changed, for the list of revisions');
+}

@@ -1,0 +1,136 @@
+/**
+ * `taactl recovery …`: the file with which a cluster continues after its majority was lost for good. An administrator orders it,
+ * members' log keys sign it, each where the key is kept, and `taad recover` carries it out. No running node is needed.
+ * What follows once the node runs again is in ./commands/recovery.
+ */
+
+import { fileKinds, readNamedFile, readNamedText } from '../../../../src/files/named-file.js';
+import { writeNewFile } from '../../../../src/files/new-file.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { CborError } from '../../../../src/base/cbor.js';
+import { decodeRecovery, decodeRecoveryOrder, type Recovery } from '../../../../src/verify/members/recovery.js';
+import { releaseCommand, reviewCommand } from './commands.js';
+import { usageError } from '../../cli/outcome.js';
+import { replaceFile } from '../../cli/output/output.js';
+import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderFields } from '../../cli/output/table.js';
+import { readGenesisFile } from '../../cli/trust.js';
+import { command, group, needed, optional, reason } from '../../cli/options.js';
+
+/** Mode of the recovery file: together with the survivor's log key, it could publish a second history that verifies. */
+const PRIVATE = 0o600;
+
+const order = command(
+  'order <outline>',
+  'order the recovery over what taad recover --config FILE printed; signed with --cert and --key of an admin',
+  (sub) =>
+    sub
+      .positional('outline', needed('that output, as a file'))
+      .option('reason', reason)
+      .option('out', needed('the recovery file')),
+  async (flags, session) => {
+    const resolved = resolveFlags(flags, session);
+    const { readCredentials } = await import('../../../../src/operator/credentials.js');
+    const { orderRecovery, readOutline } = await import('../../../../src/operator/recovering.js');
+    const { refuseExisting } = await import('../../../../src/operator/new-files.js');
+    refuseExisting([flags.out]);
+    const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
+    const { person } = readCredentials({
+      ca: required(resolved, 'ca', 'it says whom to trust'),
+      cert: required(resolved, 'cert', 'an admin orders a recovery'),
+      key: required(resolved, 'key', 'an admin signs the order'),
+      passphraseFile: resolved.passphraseFile ?? null,
+    });
+    writeNewFile(flags.out, orderRecovery(outline, flags.reason, person), PRIVATE);
+    tell(session, flags, flags.out);
+  },
+);
+
+const sign = command(
+  'sign <file>',
+  "allow the recovery with a copy of a member's log key: adds that member's signature to the file, or replaces it",
+  (sub) =>
+    sub
+      .positional('file', needed('the recovery file'))
+      .option('member', needed('name of the member'))
+      .option('keys', needed("copy of the member's directory of keys, which holds log.key"))
+      .option('keys-passphrase-file', optional('passphrase of these keys')),
+  async (flags, session) => {
+    const resolved = resolveFlags(flags, session);
+    const { allowRecovery, logKeyIn } = await import('../../../../src/operator/recovering.js');
+    const key = logKeyIn(flags.keys, flags.keysPassphraseFile ?? null);
+    const genesis = resolved.genesis === undefined ? null : readGenesisFile(resolved.genesis).genesis;
+    const signed = await allowRecovery(recoveryIn(flags.file), flags.member, key, genesis);
+    await replaceFile(flags.file, signed, PRIVATE);
+    tell(session, flags, flags.file);
+  },
+);
+
+const withdraw = command(
+  'withdraw <file>',
+  'take out an invalid signature, e.g. of a member that was removed: a single one invalidates the file',
+  (sub) =>
+    sub
+      .positional('file', needed('the recovery file'))
+      .option('member', needed('in whose name it was signed')),
+  async (flags, session) => {
+    const { withdrawAllowance } = await import('../../../../src/operator/recovering.js');
+    const left = withdrawAllowance(recoveryIn(flags.file), flags.member);
+    await replaceFile(flags.file, left, PRIVATE);
+    tell(session, flags, flags.file);
+  },
+);
+
+const show = command(
+  'show <file>',
+  'what a recovery file orders, and whose signatures it carries; verified by taad recover',
+  (sub) => sub.positional('file', needed('the recovery file')),
+  (flags, session) => tell(session, flags, flags.file),
+);
+
+/** @throws CliError usage for a file that is none */
+function recoveryIn(file: string): Recovery {
+  try {
+    return decodeRecovery(new Uint8Array(readNamedFile(file, fileKinds.recovery)));
+  } catch (cause) {
+    if (!(cause instanceof CborError)) throw cause;
+    throw usageError(`${file} is no recovery file (${cause.code}); make one with taactl recovery order`, {
+      cause,
+    });
+  }
+}
+
+function tell(session: Session, flags: GlobalFlags, file: string): void {
+  const { order: signed, signatures } = recoveryIn(file);
+  const { cluster, act } = decodeRecoveryOrder(signed.statement);
+  const allowedBy = signatures.map(({ node }) => node);
+  const document = {
+    file,
+    cluster,
+    node: act.node,
+    directory: hexOf(act.incarnation),
+    lastIndex: String(act.lastIndex),
+    lastTerm: String(act.lastTerm),
+    reason: act.reason,
+    orderedBy: signed.signer,
+    signedWithKeysOf: allowedBy,
+  };
+  print(session, flags, document, () =>
+    renderFields([
+      ['file', file],
+      ['cluster', cluster],
+      ['goes on with', `${act.node}, directory ${hexOf(act.incarnation).slice(0, 8)}`],
+      ['after entry', `${act.lastIndex} of term ${act.lastTerm}`],
+      ['reason', act.reason],
+      ['ordered by', signed.signer],
+      ['signed with', allowedBy.length === 0 ? 'no member’s key yet' : `the keys of ${allowedBy.join(', ')}`],
+    ]),
+  );
+}
+
+export const recoveryCommands = group(
+  'recovery',
+  'continuing after the majority was lost for good',
+  'order, sign, withdraw, show, review, release',
+  [order, sign, withdraw, show, reviewCommand, releaseCommand],
+);

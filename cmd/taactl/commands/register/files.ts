@@ -1,0 +1,28 @@
+/** Warns of files that will not count as the documents of their entries. */
+
+import { hexOf } from '../../../../src/base/bytes.js';
+import { kindsByDocument, LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../../../src/register/doubtful-files.js';
+import type { EntryKind } from '../../../../src/register/kinds.js';
+import type { DocumentFile } from './entry-options.js';
+import type { Session } from '../../cli/settings.js';
+
+export function warnOfFiles(
+  session: Session,
+  entries: readonly { readonly kind: EntryKind; readonly files: readonly DocumentFile[] }[],
+): void {
+  const kinds = kindsByDocument(
+    entries.map(({ kind, files }) => ({ kind, documents: files.map(({ hash }) => hash) })),
+  );
+  const distinct = new Map(entries.flatMap(({ files }) => files).map((file) => [hexOf(file.hash), file]));
+  for (const [hash, { name, size }] of distinct) {
+    const count = kinds.get(hash)?.size ?? 1;
+    const faults = [
+      ...(size < LEAST_DOCUMENT ? [`has only ${size} ${size === 1 ? 'byte' : 'bytes'}`] : []),
+      ...(count > MOST_KINDS_A_FILE ? [`stands for ${count} kinds of documents`] : []),
+    ];
+    if (faults.length > 0)
+      session.stderr.write(
+        `taactl: warning: ${name} ${faults.join(' and ')}; an entry with no other file does not turn its criteria green\n`,
+      );
+  }
+}

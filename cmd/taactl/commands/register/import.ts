@@ -1,0 +1,203 @@
+/** `taactl register import LIST`: many entries from one list, in one order: all of them, or a message with the line. */
+
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
+import { MAX_OPENED, openEntry } from '../../../../src/authority/orders/open-entry.js';
+import type { NewEntry } from '../../../../src/authority/entries/register.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { encode } from '../../../../src/base/cbor.js';
+import type { Document } from '../../../../src/operator/documents.js';
+import type { Entry, EntryFields } from '../../../../src/register/entry.js';
+import { columnNames, entryOf, meansNone, type ListedEntry } from '../../../../src/register/entry-list.js';
+import { MAX_STATEMENT } from '../../../../src/verify/orders.js';
+import { responsibleAs, sitesAs, subscribersAs, surroundingOf, type Surrounding } from './entry-names.js';
+import {
+  documentMaker,
+  parseDay,
+  readDocument,
+  sendAll,
+  textsDocument,
+  type DocumentFile,
+} from './entry-options.js';
+import { submitOrder } from '../../order/submit.js';
+import { entriesIn } from './entries.js';
+import { warnOfFiles } from './files.js';
+import { faultAt, rowsIn, type Row } from './list-file.js';
+import { numbersIn } from './steps.js';
+import { command, flag, needed, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../cli/outcome.js';
+
+/** What an order has beside its fields, at most: the id of the cluster, for example. Bytes. */
+const ENVELOPE = 384;
+
+interface ReadyEntry {
+  readonly line: number;
+  readonly listed: ListedEntry;
+  readonly days: Partial<Record<'from' | 'until' | 'due', number>>;
+  readonly files: readonly DocumentFile[];
+}
+
+/** A list from Windows has `\` between folders, and files from a Mac have ガ as two characters. */
+function pathFrom(folder: string, written: string): string {
+  const spellings = [written, written.replaceAll('\\', '/')].flatMap((path) => [
+    path,
+    path.normalize('NFC'),
+    path.normalize('NFD'),
+  ]);
+  return spellings.map((path) => resolve(folder, path)).find(existsSync) ?? resolve(folder, written);
+}
+
+/** @throws CliError usage with the line */
+function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array) => Document): ReadyEntry {
+  const listed = entryOf(cells);
+  if ('fault' in listed) throw faultAt(file, line, listed.fault);
+  return atLine(file, line, () => {
+    const days = Object.entries(listed.days).flatMap(([name, text]) =>
+      meansNone(text) ? [] : [[name, parseDay(name, text)]],
+    );
+    const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
+    return { line, listed, days: Object.fromEntries(days) as ReadyEntry['days'], files };
+  });
+}
+
+function atLine<T>(file: string, line: number, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw faultAt(file, line, cause instanceof Error ? cause.message : String(cause), cause);
+  }
+}
+
+function placed(
+  file: string,
+  { line, listed, days, files }: ReadyEntry,
+  surrounding: Surrounding,
+  isNewSite: boolean,
+  make: (bytes: Uint8Array) => Document,
+): {
+  readonly line: number;
+  readonly entry: NewEntry;
+  readonly documents: readonly (Document | DocumentFile)[];
+} {
+  const { kind, title, note, fields } = listed;
+  const sites = sitesAs(fields.sites ?? [], surrounding, isNewSite);
+  if ('fault' in sites) throw faultAt(file, line, sites.fault);
+  const subscribers = subscribersAs(fields.subscribers ?? [], surrounding, kind);
+  if ('fault' in subscribers) throw faultAt(file, line, subscribers.fault);
+  const { responsible, people } = responsibleAs(listed.responsible, surrounding);
+  const texts = atLine(file, line, () =>
+    textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make),
+  );
+  const documents = files.map(({ hash }) => hash);
+  return {
+    line,
+    entry: {
+      kind,
+      fields: {
+        ...fields,
+        sites,
+        ...(subscribers.length === 0 ? {} : { subscribers }),
+        ...days,
+        responsible,
+        documents,
+        texts: texts.hash,
+      },
+    },
+    documents: [...files, texts],
+  };
+}
+
+/** All that a list says of an entry; the hash of its texts stands for title, note and names. */
+const identityOf = (
+  kind: string,
+  { sites, subscribers, from, until, documents, texts }: Partial<EntryFields>,
+): string =>
+  hexOf(
+    encode([
+      kind,
+      sites ?? [],
+      subscribers ?? [],
+      from ?? null,
+      until ?? null,
+      documents ?? [],
+      texts ?? null,
+    ]),
+  );
+
+/** Whoever did not see the answer imports the list again. @throws CliError usage */
+function requireNew(
+  file: string,
+  listed: readonly { readonly line: number; readonly entry: NewEntry }[],
+  known: readonly Entry[],
+): void {
+  const open = known.filter(({ closed }) => closed === null);
+  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
+  const there = listed.flatMap(({ line, entry }) => {
+    const number = numbers.get(identityOf(entry.kind, entry.fields));
+    return number === undefined ? [] : [`line ${line} is entry ${number}`];
+  });
+  if (there.length === listed.length)
+    throw usageError(`${file} is in the register already: ${there.join(', ')}`);
+  if (there.length > 0)
+    throw usageError(`${file} is partly in the register already: ${there.join(', ')}; take these lines out`);
+}
+
+/** One order holds them all, and its length has a limit. @throws CliError usage */
+function requireShort(file: string, entries: readonly NewEntry[]): void {
+  const { length } = encode(openEntry.write({ entries }));
+  if (length > MAX_STATEMENT - ENVELOPE)
+    throw usageError(
+      `${file} names too much for one order (${length} of ${MAX_STATEMENT - ENVELOPE} bytes); split it into two lists`,
+    );
+}
+
+export const importCommand = command(
+  'import <list>',
+  'open up to 100 entries from a list (CSV or YAML), all together or none',
+  (sub) =>
+    withDryRun(sub)
+      .positional(
+        'list',
+        needed(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
+      )
+      .option('new-site', flag('accept sites at which no node stands yet'))
+      .option('check', flag('only read the list, its dates and files')),
+  async (flags, session) => {
+    const make = await documentMaker(flags, session);
+    const rows = rowsIn(flags.list, readNamedFile(flags.list, fileKinds.table));
+    if (rows.length === 0 || rows.length > MAX_OPENED)
+      throw usageError(`${flags.list} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
+    const ready = rows.map((row) => readyEntry(flags.list, row, make));
+    warnOfFiles(
+      session,
+      ready.map(({ listed, files }) => ({ kind: listed.kind, files })),
+    );
+    if (flags.check) {
+      session.stdout.write(`${ready.length} entries can be imported\n`);
+      return;
+    }
+    await submitOrder(
+      flags,
+      session,
+      async (connected) => {
+        const subscribers = ready.some(({ listed }) => listed.fields.subscribers !== undefined);
+        const surrounding = await surroundingOf(connected, { subscribers });
+        const all = ready.map((entry) => placed(flags.list, entry, surrounding, flags.newSite, make));
+        requireNew(flags.list, all, await entriesIn(connected.connection, { withoutTexts: true }));
+        requireShort(
+          flags.list,
+          all.map(({ entry }) => entry),
+        );
+        await sendAll(
+          connected,
+          all.flatMap(({ documents }) => documents),
+        );
+        return { command: 'openEntry', entries: all.map(({ entry }) => entry) };
+      },
+      null,
+      [],
+      numbersIn,
+    );
+  },
+);

@@ -1,0 +1,374 @@
+/**
+ * `taactl register …`: what a TAA must be able to show beside its measurements. Each step is an order, signed by whoever takes it.
+ */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { dayText } from '../../../../src/files/written-day.js';
+import { isDrill, type DrillDays } from '../../../../src/register/drills.js';
+import { ELSEWHERE, outcomes, type Entry } from '../../../../src/register/entry.js';
+import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../../../src/register/kinds.js';
+import { kindNamed, NOT_BY_HAND } from '../../../../src/register/entry-list.js';
+import { lacksOf, lastDay, standingOf } from '../../../../src/register/standing.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { utc } from '../../cli/durations.js';
+import { responsibleAs, sitesAs, subscribersAs, surroundingOf } from './entry-names.js';
+import {
+  documentMaker,
+  entryOptions,
+  plainFields,
+  readDocument,
+  sendAll,
+  textsDocument,
+  type EntryFlags,
+} from './entry-options.js';
+import { incidentCommand } from './incident.js';
+import { submitOrder } from '../../order/submit.js';
+import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../cli/outcome.js';
+import {
+  drillDaysAt,
+  entriesOf,
+  entryNumbered,
+  keptDocuments,
+  today,
+  withTexts,
+  type KnownEntry,
+} from './entries.js';
+import { warnOfFiles } from './files.js';
+import { importCommand } from './import.js';
+import { numbersIn } from './steps.js';
+import { print, withConnection, type Connected, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../cli/output/table.js';
+
+const number = {
+  type: 'number',
+  demandOption: true,
+  describe: 'number of the entry (taactl register list)',
+} as const;
+
+const newSite = flag('accept a site at which no node stands yet');
+
+/** @throws CliError usage */
+function kindOf(text: string): EntryKind {
+  const kind = kindNamed(text);
+  if (kind === null) throw usageError(`there is no kind ${text}; taactl register kinds lists them`);
+  return kind;
+}
+
+// ---- looking -------------------------------------------------------------------------------------------------------
+
+const kinds = command(
+  'kinds',
+  'what can stand in the register, and what each kind demands',
+  (sub) => sub,
+  (flags, session) => {
+    const rows = entryKindNames.map((kind) => ({ kind, ...entryKinds[kind], stages: [...stagesOf(kind)] }));
+    const document = {
+      kinds: rows.map(({ demands, tells, rows: criteria, ...kind }) => ({
+        ...kind,
+        demands: [...demands],
+        tells: [...tells],
+        criteria: [...criteria],
+      })),
+    };
+    print(session, flags, document, () =>
+      renderTable(
+        [
+          { title: 'kind', value: ({ kind }) => kind },
+          { title: 'title', value: ({ en }) => en },
+          { title: '名称', value: ({ ja }) => ja },
+          { title: 'one for each', detail: true, value: ({ each }) => (each === 'authority' ? 'TAA' : each) },
+          { title: 'demands', detail: true, value: ({ demands }) => demands.join(', ') || '-' },
+          {
+            title: 'valid',
+            detail: true,
+            value: ({ days }) => (days === null ? 'until closed' : `${days} d`),
+          },
+          { title: 'criteria', detail: true, value: ({ rows: criteria }) => criteria.join(', ') },
+        ],
+        rows,
+      ),
+    );
+  },
+);
+
+const day = (value: number | null): string => (value === null ? '-' : dayText(value));
+
+const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
+  const instant = (value: bigint | null): string | null => (value === null ? null : utc(taiNs(value)));
+  const dated = (value: number | null): string | null => (value === null ? null : dayText(value));
+  return {
+    number: entry.number,
+    kind: entry.kind,
+    title: entry.title,
+    standing: standingOf(entry, today(), drillDays),
+    lacks: [...lacksOf(entry)],
+    stage: entry.stage,
+    of: entry.of,
+    sites: [...entry.sites],
+    subscribers: [...entry.subscribers],
+    responsible: responsibleFor(entry),
+    from: dated(entry.from),
+    until: dated(lastDay(entry, drillDays)),
+    due: dated(entry.due),
+    since: instant(entry.since),
+    expected: instant(entry.expected),
+    closed: instant(entry.closed),
+    outcome: entry.outcome,
+    readers: entry.readers,
+    note: entry.note,
+    documents: entry.documents.map((hash, n) => ({
+      hash: hexOf(hash),
+      name: entry.files[n] ?? '',
+      erased: entry.erased[n] === true,
+      size: entry.sizes[n] ?? 0,
+    })),
+    texts: entry.texts === null ? null : hexOf(entry.texts),
+    opened: String(entry.opened),
+    changed: String(entry.changed),
+  };
+};
+
+const responsibleFor = ({ responsible, people }: KnownEntry): string | null =>
+  responsible === ELSEWHERE ? people || '(not here)' : responsible;
+
+const titleOf = ({ title, textsMissing, kind }: KnownEntry): string =>
+  title !== '' ? title : textsMissing ? '(not here)' : entryKinds[kind].en;
+
+const list = command(
+  'list',
+  'entries that are open, the most urgent first',
+  (sub) =>
+    sub
+      .option('kind', optional('only this kind'))
+      .option('site', optional('only what is about this site'))
+      .option('all', flag('also those that were closed within the last 400 days')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const kind = flags.kind === undefined ? null : kindOf(flags.kind);
+      const { withFiling } = await import('../compliance/source.js');
+      const entries = (await withFiling(connected.connection, await entriesOf(connected))).filter(
+        (entry) =>
+          (flags.all || entry.closed === null) &&
+          (kind === null || entry.kind === kind) &&
+          (flags.site === undefined || entry.sites.includes(flags.site)),
+      );
+      const drillDays = await drillDaysAt(connected);
+      const urgency = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
+      const rank = (entry: KnownEntry): number => urgency.indexOf(standingOf(entry, today(), drillDays));
+      const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
+      print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
+        renderTable<KnownEntry>(
+          [
+            { title: 'no.', value: (entry) => String(entry.number), right: true },
+            { title: 'kind', value: (entry) => entry.kind },
+            { title: 'title', value: titleOf },
+            { title: 'site', detail: true, value: ({ sites }) => sites.join(', ') || '-' },
+            { title: 'responsible', detail: true, value: (entry) => responsibleFor(entry) ?? '-' },
+            { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
+            { title: 'due', value: ({ due }) => day(due) },
+            { title: 'stage', detail: true, value: ({ stage }) => stage },
+            { title: 'standing', value: (entry) => standingText(entry, drillDays) },
+          ],
+          sorted,
+        ),
+      );
+    }),
+);
+
+function standingText(entry: KnownEntry, drillDays: DrillDays): string {
+  const standing = standingOf(entry, today(), drillDays);
+  const lacks = lacksOf(entry);
+  return lacks.length === 0 || standing === 'closed' ? standing : `${standing}: no ${lacks.join(', no ')}`;
+}
+
+const show = command(
+  'show <number>',
+  'one entry with its documents and its steps',
+  (sub) => sub.positional('number', number),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { withFiling } = await import('../compliance/source.js');
+      const listed = await entryNumbered(connected, flags.number);
+      const [entry = listed] = await withFiling(connected.connection, [listed]);
+      const { stepsOf } = await import('./steps.js');
+      const steps = await stepsOf(connected.connection, entry);
+      const drillDays = await drillDaysAt(connected);
+      const document = documentOf(entry, drillDays);
+      const { documents, ...fields } = document;
+      print(session, flags, { ...document, steps: steps.map((step) => ({ ...step })) }, () =>
+        [
+          renderFields([
+            ...Object.entries({ ...fields, standing: standingText(entry, drillDays) }).flatMap(
+              ([name, value]) => {
+                const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
+                return text === '' || ['texts', 'lacks'].includes(name) ? [] : [[name, text] as const];
+              },
+            ),
+            ...documents.map(
+              ({ hash, name, erased }) =>
+                ['document', `${name || '-'}  ${erased ? 'erased' : hash}`] as const,
+            ),
+          ]),
+          renderTable(
+            [
+              { title: 'time (UTC)', value: (step) => step.time },
+              { title: 'by', value: (step) => step.by },
+              { title: 'step', value: (step) => step.what },
+              { title: 'record', value: (step) => `leaf ${step.leaf}` },
+            ],
+            steps,
+          ),
+        ].join('\n'),
+      );
+    }),
+);
+
+// ---- steps ---------------------------------------------------------------------------------------------------------
+
+/** The sites, subscribers and person responsible that flags name. @throws CliError usage */
+async function namesIn(
+  connected: Connected,
+  kind: EntryKind,
+  flags: EntryFlags & { readonly newSite: boolean },
+) {
+  const surrounding = await surroundingOf(connected, { subscribers: flags.subscriber !== undefined });
+  const sites = sitesAs(flags.site ?? [], surrounding, flags.newSite);
+  if ('fault' in sites) throw usageError(`--site: ${sites.fault}`);
+  const subscribers = subscribersAs(flags.subscriber ?? [], surrounding, kind);
+  if ('fault' in subscribers) throw usageError(`--subscriber: ${subscribers.fault}`);
+  const who = flags.responsible === undefined ? null : responsibleAs(flags.responsible, surrounding);
+  const named = {
+    ...(flags.site === undefined ? {} : { sites }),
+    ...(flags.subscriber === undefined ? {} : { subscribers }),
+    ...(who === null ? {} : { responsible: who.responsible }),
+  };
+  return { named, people: who?.people };
+}
+
+/** Says what the table of the criteria will make of these fields. @throws CliError usage */
+function checkDays(session: Session, entry: Pick<Entry, 'kind' | 'from' | 'until'>, flags: EntryFlags): void {
+  const { kind, from, until } = entry;
+  const { days } = entryKinds[kind];
+  if (isDrill(kind) && flags.since !== undefined)
+    throw usageError('--since: only taactl drill says when a drill was run; give its day as --from');
+  if (days !== null && flags.until !== undefined && until !== null && until > (from ?? today()) + days)
+    session.stderr.write(
+      `taactl: warning: a ${kind} is valid for at most ${days} days, whatever --until says\n`,
+    );
+}
+
+const open = command(
+  'open <kind>',
+  'open an entry: a document, an incident, an audit, a drill …',
+  (sub) =>
+    withDryRun(sub)
+      .positional('kind', needed('its kind (taactl register kinds)'))
+      .option('title', needed('what it is called'))
+      .options(entryOptions)
+      .option('new-site', newSite),
+  async (flags, session) => {
+    const kind = kindOf(flags.kind);
+    if (kind === 'taa-policy') throw usageError(NOT_BY_HAND);
+    const fields = plainFields(flags);
+    if (entryKinds[kind].each === 'site' && flags.site === undefined)
+      throw usageError(`a ${kind} belongs to a site; give --site`);
+    checkDays(session, { kind, from: null, until: null, ...fields }, flags);
+    const make = await documentMaker(flags, session);
+    const files = (flags.file ?? []).map((path) => readDocument(path, make));
+    warnOfFiles(session, [{ kind, files }]);
+    await submitOrder(
+      flags,
+      session,
+      async (connected) => {
+        const { named, people = '' } = await namesIn(connected, kind, flags);
+        const names = files.map(({ name }) => name);
+        const texts = textsDocument(
+          { title: flags.title, people, note: flags.note ?? '', files: names },
+          make,
+        );
+        await sendAll(connected, [...files, texts]);
+        const documents = files.map(({ hash }) => hash);
+        return {
+          command: 'openEntry',
+          entries: [{ kind, fields: { ...fields, ...named, documents, texts: texts.hash } }],
+        };
+      },
+      null,
+      [],
+      numbersIn,
+    );
+  },
+);
+
+const change = command(
+  'change <number>',
+  'take an entry to another stage, or correct what is said of it; what is not named stays',
+  (sub) =>
+    withDryRun(sub)
+      .positional('number', number)
+      .option('stage', optional('its new stage (taactl register kinds -o json)'))
+      .option('title', optional('what it is called'))
+      .options(entryOptions)
+      .option('new-site', newSite),
+  async (flags, session) => {
+    if (
+      ['stage', 'title', ...Object.keys(entryOptions)].every((name) => Reflect.get(flags, name) === undefined)
+    )
+      throw usageError('say what is to change, e.g. --stage, --until or --file');
+    const make = await documentMaker(flags, session);
+    const files = (flags.file ?? []).map((path) => readDocument(path, make));
+    await submitOrder(flags, session, async (connected) => {
+      const entry = await withTexts(connected, await entryNumbered(connected, flags.number));
+      checkDays(session, { ...entry, ...plainFields(flags) }, flags);
+      warnOfFiles(session, [{ kind: entry.kind, files }]);
+      const { named, people } = await namesIn(connected, entry.kind, flags);
+      const all = files.length === 0 ? null : [...keptDocuments(entry), ...files];
+      const says = {
+        title: flags.title ?? entry.title,
+        people: people ?? entry.people,
+        note: flags.note ?? entry.note,
+        files: all?.map(({ name }) => name) ?? entry.files,
+      };
+      const isSaid = files.length > 0 || [flags.title, flags.note, people].some((given) => given != null);
+      const texts = isSaid ? textsDocument(says, make) : null;
+      await sendAll(connected, texts === null ? files : [...files, texts]);
+      return {
+        command: 'changeEntry',
+        ...stepOf(entry),
+        stage: flags.stage ?? entry.stage,
+        change: {
+          ...plainFields(flags),
+          ...named,
+          ...(all === null ? {} : { documents: all.map(({ hash }) => hash) }),
+          ...(texts === null ? {} : { texts: texts.hash }),
+        },
+      };
+    });
+  },
+);
+
+const stepOf = ({ number: entry, kind, changed }: KnownEntry) => ({ entry, kind, after: changed }) as const;
+
+const close = command(
+  'close <number>',
+  'close an entry: what was to be done is done, or another one took its place',
+  (sub) =>
+    withDryRun(sub)
+      .positional('number', number)
+      .option('outcome', { choices: outcomes, default: outcomes[0], describe: 'how it ends' })
+      .option('reason', reason),
+  (flags, session) =>
+    submitOrder(flags, session, async (connected): Promise<Order> => {
+      const entry = await entryNumbered(connected, flags.number);
+      return { command: 'closeEntry', ...stepOf(entry), outcome: flags.outcome, reason: flags.reason };
+    }),
+);
+
+export const registerCommands = group(
+  'register',
+  'the register (台帳): documents, incidents, audits, drills, changes, keys',
+  'kinds, list, show, incident, open, change, close, import',
+  [kinds, list, show, incidentCommand, open, change, close, importCommand],
+);

@@ -1,0 +1,299 @@
+/** `taactl report …`: the monthly reports of subscribers, as the log says them. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
+import { decodeReport } from '../../../../src/report/core/format.js';
+import { formatMonth, parseMonth, type Month } from '../../../../src/time/month.js';
+import type { VerifiedReport } from '../../../../src/verify/report-receipt.js';
+import { languages } from '../../../../src/authority/subscribers/details.js';
+import { command, group, needed, optional, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
+import { ownReport, ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
+import { derivedAgain, differs, fileNameOf, fromLog, fromNode, recordWanted } from './get.js';
+import { reportsIn, withReports } from './log.js';
+import {
+  asksAsSubscriber,
+  print,
+  printFields,
+  required,
+  resolveFlags,
+  wholeNumber,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
+import { renderTable } from '../../cli/output/table.js';
+import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+
+const subscriber = needed('opaque id of the subscriber, as its devices are registered with it');
+const month = needed('month in UTC, e.g. 2026-11');
+const dataDir = optional('read a copied data directory instead of a running node');
+const number = { type: 'number', describe: 'number of the report; default: the newest' } as const;
+
+/** @throws CliError usage */
+function monthOf(text: string): Month {
+  // As people and their input methods type it.
+  const written = text
+    .normalize('NFKC')
+    .trim()
+    .replace(/^(\d{4})[/.](\d{1,2})$/, (_all, year: string, of: string) => `${year}-${of.padStart(2, '0')}`);
+  const found = parseMonth(written);
+  if (found === null) throw usageError(`${JSON.stringify(text)} is no month; write it like 2026-11`);
+  return found;
+}
+
+const list = command(
+  'list [subscriber]',
+  'the reports on record: number, hash, and who confirmed them',
+  (sub) => sub.positional('subscriber', optional('only of this subscriber')).option('data-dir', dataDir),
+  async (flags, session) => {
+    const wanted = flags.subscriber;
+    const all = (await asksAsSubscriber(flags, session))
+      ? await withConnection(flags, session, (connected) => ownReports(connected, wanted))
+      : await withReports(flags, session, reportsIn);
+    const found = all.filter((each) => wanted === undefined || each.subscriber === wanted);
+    const reports = found.map((each) => ({
+      month: formatMonth(each.month),
+      subscriber: each.subscriber,
+      number: each.number,
+      sha256: hexOf(each.hash),
+      leaf: String(each.leaf),
+      node: each.node,
+      confirmedBy: each.confirmedBy,
+      confirmedLeaf: each.confirmedLeaf === null ? null : String(each.confirmedLeaf),
+      disputedBy: each.disputedBy,
+    }));
+    print(session, flags, { reports }, () =>
+      renderTable(
+        [
+          { title: 'month', value: (row) => row.month },
+          { title: 'subscriber', value: (row) => row.subscriber },
+          { title: 'no.', value: (row) => String(row.number), right: true },
+          { title: 'SHA-256', value: (row) => row.sha256.slice(0, 16) },
+          { title: 'made by', value: (row) => row.node },
+          { title: 'confirmed by', value: statusOf },
+        ],
+        reports,
+      ),
+    );
+  },
+);
+
+const statusOf = (row: { readonly confirmedBy: string | null; readonly disputedBy: string | null }): string =>
+  row.confirmedBy ?? (row.disputedBy === null ? 'not yet' : `DISPUTED by ${row.disputedBy}`);
+
+/** @throws CliError usage */
+const wantedIn = (flags: {
+  readonly subscriber: string;
+  readonly month: string;
+  readonly number?: number | undefined;
+}): WantedReport => ({
+  subscriber: flags.subscriber,
+  month: monthOf(flags.month),
+  number: flags.number === undefined ? null : wholeNumber('--number', flags.number, 1),
+});
+
+const formats = ['pdf', 'html', 'csv', 'cbor'] as const;
+const usual: (typeof formats)[number] = 'pdf';
+
+const get = command(
+  'get <subscriber> <month>',
+  'write a report as a file: its pages as PDF or HTML, a table as CSV, or the report itself (CBOR)',
+  (sub) =>
+    sub
+      .positional('subscriber', subscriber)
+      .positional('month', month)
+      .option('number', number)
+      .option('format', {
+        choices: formats,
+        default: usual,
+        describe: 'of the file',
+      })
+      .option('language', { choices: languages, describe: "of the pages; default: the subscriber's" })
+      .option(
+        'issuer',
+        optional('name of the Time Assessment Authority on the pages; default: notices.issuer of the node'),
+      )
+      .option('out', optional('new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory'))
+      .option('data-dir', dataDir),
+  async (flags, session) => {
+    const wanted = wantedIn(flags);
+    const { record, contents, receipt, warning } = (await asksAsSubscriber(flags, session))
+      ? await withConnection(flags, session, (connected) =>
+          fromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
+        )
+      : await withReports(flags, session, (log) => fromLog(log, wanted, flags));
+    const file = flags.out ?? fileNameOf(wanted, record.number, flags.format);
+    const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
+    const { writeTogether } = await import('../../../../src/operator/new-files.js');
+    writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);
+    if (warning !== null) session.stderr.write(`taactl: ${warning}\n`);
+    printFields(session, flags, {
+      file,
+      ...(beside === null ? {} : { receipt: beside.file }),
+      sha256: hexOf(record.hash),
+      confirmedBy: record.confirmedBy,
+    });
+  },
+);
+
+const verify = command(
+  'verify <subscriber> <month>',
+  'derive a report from the log again and compare it with the one on record or a file; a subscriber verifies its receipt',
+  (sub) =>
+    sub
+      .positional('subscriber', subscriber)
+      .positional('month', month)
+      .option('number', number)
+      .option('file', optional('report that somebody has (CBOR), to be compared as well'))
+      .option('receipt', optional('verify --file by this receipt and --genesis instead, without the log'))
+      .option('data-dir', dataDir),
+  async (flags, session) => {
+    const given = flags.file === undefined ? null : fileGiven(flags.file);
+    const wanted = wantedIn({ ...flags, number: flags.number ?? given?.number });
+    if (flags.receipt !== undefined) {
+      if (given === null) throw usageError('--file is missing: the report (CBOR) that the receipt signs');
+      verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
+      return;
+    }
+    if (await asksAsSubscriber(flags, session)) {
+      await verifyAsSubscriber(flags, session, wanted, given?.bytes ?? null);
+      return;
+    }
+    await withReports(flags, session, async (log) => {
+      const record = await recordWanted(log, wanted);
+      const derived = await derivedAgain(log, record);
+      if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
+      if (given !== null && !equalBytes(given.bytes, derived.file))
+        throw anotherFile(flags.file, record.hash);
+      printFields(session, flags, {
+        result: 'the log gives the report on record',
+        sha256: hexOf(record.hash),
+        number: record.number,
+        leaf: String(record.leaf),
+        madeBy: record.node,
+        confirmedBy: record.confirmedBy,
+        ...replacedBy(record, await recordWanted(log, { ...wanted, number: null })),
+      });
+    });
+  },
+);
+
+const anotherFile = (file: string | undefined, onRecord: Uint8Array): CliError =>
+  new CliError(
+    exitCodes.verificationFailed,
+    'REPORT_DIFFERS',
+    `${file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(onRecord)}; taactl report get --format cbor writes that one`,
+  );
+
+/** A subscriber may not read the log, so a node gives the report with its receipt, and the receipt is verified. */
+const verifyAsSubscriber = (
+  flags: GlobalFlags & { readonly file?: string | undefined },
+  session: Session,
+  wanted: WantedReport,
+  given: Uint8Array | null,
+): Promise<void> =>
+  withConnection(flags, session, async (connected) => {
+    const signed = await ownReport(connected, wanted, () => trustedGenesis(connected, flags, session));
+    if (given !== null && !equalBytes(given, signed.bytes)) throw anotherFile(flags.file, signed.hash);
+    const newest = (await ownReports(connected, wanted.subscriber)).findLast(
+      (each) => each.month === signed.month,
+    );
+    printFields(session, flags, { ...signedFields(signed), ...replacedBy(signed, newest) });
+  });
+
+const signedFields = (signed: VerifiedReport) => ({
+  result: 'the cluster made and confirmed this report',
+  sha256: hexOf(signed.hash),
+  number: signed.number,
+  leaf: String(signed.leaf),
+  madeBy: signed.node,
+  confirmedBy: signed.confirmedBy,
+});
+
+/** A report that was corrected is still genuine, but whoever verifies it must learn that it no longer holds. */
+const replacedBy = (report: { readonly number: number }, newest: { readonly number: number } | undefined) =>
+  newest === undefined || newest.number <= report.number
+    ? {}
+    : { replaced: `no longer valid: report number ${newest.number} corrects it (taactl report get)` };
+
+function verifyByReceipt(
+  flags: GlobalFlags,
+  session: Session,
+  wanted: WantedReport,
+  bytes: Uint8Array,
+  receipt: Uint8Array,
+): void {
+  const trusted = readGenesisFile(
+    required(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
+  );
+  const signed = requireSigned({ bytes, receipt }, wanted, trusted.genesis);
+  printFields(session, flags, { ...signedFields(signed), trustedGenesis: hexOf(trusted.hash) });
+}
+
+/** @throws CliError usage */
+function fileGiven(path: string): { readonly bytes: Uint8Array; readonly number: number } {
+  const bytes = readFileOf('--file', path, { name: 'a report', most: 20_000_000 });
+  try {
+    return { bytes, number: decodeReport(bytes).number };
+  } catch (cause) {
+    throw usageError(
+      `${path} is no report; pages and tables are made from one and cannot be compared, so give the file of taactl report get --format cbor`,
+      { cause },
+    );
+  }
+}
+
+const noteOption = needed('text for the special notes, at most 4,000 bytes');
+
+const note = command(
+  'note <month>',
+  'add a special note to the reports on a month',
+  (sub) =>
+    withDryRun(sub)
+      .positional('month', month)
+      .option('text', noteOption)
+      .option('subscriber', optional('only for this subscriber; default: for all')),
+  (flags, session) => submitNote(flags, session, flags.subscriber ?? ''),
+);
+
+const correct = command(
+  'correct <subscriber> <month>',
+  'have a report made again with the next number, and say in it why',
+  (sub) =>
+    withDryRun(sub)
+      .positional('subscriber', subscriber)
+      .positional('month', month)
+      .option('text', noteOption),
+  async (flags, session) => {
+    const wanted = wantedIn(flags);
+    await withReports(flags, session, (log) => recordWanted(log, wanted));
+    await submitNote(flags, session, flags.subscriber);
+  },
+);
+
+async function submitNote(
+  flags: Parameters<typeof submitOrder>[0] & { readonly month: string; readonly text: string },
+  session: Parameters<typeof submitOrder>[1],
+  concerned: string,
+): Promise<void> {
+  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+  const details = detailsOf(new TextEncoder().encode(flags.text));
+  const order: Order = {
+    command: 'noteForReport',
+    subscriber: concerned,
+    month: monthOf(flags.month),
+    details: details.hash,
+  };
+  await submitOrder(flags, session, order, details, [
+    ['reports', 'those made already are corrected within an hour (taactl report list)'],
+  ]);
+}
+
+export const reportCommands = group(
+  'report',
+  'the monthly reports of subscribers',
+  'list, get, verify, note, correct',
+  [list, get, verify, note, correct],
+);

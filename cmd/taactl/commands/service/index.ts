@@ -1,0 +1,149 @@
+/** `taactl service …`: interruptions of the service, and its end. Subscribers are told by the cluster itself. */
+
+import type { Argv } from 'yargs';
+import type { ServiceScope } from '../../../../src/authority/subscribers/interruptions.js';
+import { taiNs, type TaiNs } from '../../../../src/time/types.js';
+import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
+import { deviceNamed } from '../../cli/device-lookup.js';
+import { parseInstant, utc } from '../../cli/durations.js';
+import { command, flag, group, optional, reason, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { usageError } from '../../cli/outcome.js';
+import { pageCommand } from './page.js';
+import { print, wholeNumber, withConnection, type Connected } from '../../cli/settings.js';
+import { renderTable } from '../../cli/output/table.js';
+
+const withScope = <T>(cli: Argv<T>) =>
+  cli
+    .option('all', flag('everybody, at all sites'))
+    .option('site', optional('the nodes at this site; the others go on'))
+    .option('subscriber', optional('all devices of this subscriber'))
+    .option('device', optional('name or id of one device'))
+    .option('reason', reason);
+
+interface ScopeFlags {
+  readonly all: boolean;
+  readonly site?: string | undefined;
+  readonly subscriber?: string | undefined;
+  readonly device?: string | undefined;
+}
+
+/** @throws CliError usage */
+async function scopeOf(connected: Connected, flags: ScopeFlags): Promise<ServiceScope> {
+  const named = (['site', 'subscriber', 'device'] as const).flatMap((of): ServiceScope[] => {
+    const name = flags[of];
+    return name === undefined ? [] : [{ of, name }];
+  });
+  const [scope, ...others]: readonly ServiceScope[] = flags.all ? [{ of: 'all', name: '' }, ...named] : named;
+  if (scope === undefined || others.length > 0)
+    throw usageError('say what is concerned, once: --all, --site, --subscriber or --device');
+  return scope.of === 'device'
+    ? { of: 'device', name: (await deviceNamed(connected, scope.name)).device }
+    : scope;
+}
+
+const instantIf = (name: string, text: string | undefined): TaiNs | null =>
+  text === undefined ? null : parseInstant(name, text);
+
+const suspend = command(
+  'suspend',
+  'interrupt the service; subscribers are told at once',
+  (sub) =>
+    withScope(withDryRun(sub))
+      .option('from', optional('when it begins; policy show says how long before subscribers must know'))
+      .option('until', optional('when the service goes on by itself'))
+      .option('emergency', flag('at once and without notice; opens an incident'))
+      .check(
+        ({ from, emergency }) =>
+          (from === undefined) === emergency || 'give either --from with a time, or --emergency',
+      ),
+  async (flags, session) => {
+    const from = instantIf('--from', flags.from);
+    const until = instantIf('--until', flags.until);
+    await submitOrder(flags, session, async (connected) => ({
+      command: 'suspendService',
+      scope: await scopeOf(connected, flags),
+      from,
+      until,
+      reason: flags.reason,
+    }));
+  },
+);
+
+const terminate = command(
+  'terminate',
+  'end the service for good; subscribers are told at once',
+  (sub) =>
+    withScope(withDryRun(sub)).option('from', {
+      ...optional('from when on; policy show says how much time subscribers need'),
+      demandOption: true,
+    }),
+  async (flags, session) => {
+    const from = parseInstant('--from', flags.from);
+    await submitOrder(flags, session, async (connected) => ({
+      command: 'terminateService',
+      scope: await scopeOf(connected, flags),
+      from,
+      reason: flags.reason,
+    }));
+  },
+);
+
+const resume = command(
+  'resume <number>',
+  'end an interruption, or call off one that has not begun',
+  (sub) =>
+    withDryRun(sub)
+      .positional('number', {
+        type: 'number',
+        demandOption: true,
+        describe: 'of the interruption (taactl service list)',
+      })
+      .option('reason', reason),
+  (flags, session) =>
+    submitOrder(flags, session, {
+      command: 'resumeService',
+      service: wholeNumber('NUMBER', flags.number, 0),
+      reason: flags.reason,
+    }),
+);
+
+const list = command(
+  'list',
+  'interruptions that are planned or in force, with their numbers',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      await connection.askNewest();
+      const { interruptions } = (await connection.call('ListInterruptions', {})).value;
+      const documents = interruptions.map(({ leafIndex, fromTaiNs, untilTaiNs, ...rest }) => ({
+        number: leafIndex,
+        ...rest,
+        from: utc(taiNs(BigInt(fromTaiNs))),
+        until: untilTaiNs === '0' ? null : utc(taiNs(BigInt(untilTaiNs))),
+      }));
+      print(session, flags, { interruptions: documents }, () =>
+        renderTable(
+          [
+            { title: 'number', value: (row) => row.number, right: true },
+            { title: 'concerns', value: (row) => [row.scope, row.name].join(' ').trim() },
+            { title: 'state', value: stateOf },
+            { title: 'from (UTC)', value: (row) => row.from },
+            { title: 'until (UTC)', value: (row) => row.until ?? '-' },
+            { title: 'reason', value: (row) => row.reason },
+          ],
+          documents,
+        ),
+      );
+    }),
+);
+
+const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inForce'>): string =>
+  final ? (inForce ? 'ended for good' : 'ends for good') : inForce ? 'interrupted' : 'planned';
+
+export const serviceCommands = group(
+  'service',
+  'interruptions of the service, and its end',
+  'list, suspend, resume, terminate, page',
+  [list, suspend, resume, terminate, pageCommand],
+);

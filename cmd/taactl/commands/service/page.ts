@@ -1,0 +1,95 @@
+/** `taactl service page`: the status for everybody, as signed files for any web server. */
+
+import { join } from 'node:path';
+import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { fileKinds } from '../../../../src/files/named-file.js';
+import type { Connection } from '../../../../src/operator/connection.js';
+import { NS_PER_S } from '../../../../src/time/types.js';
+import { parseDuration } from '../../cli/durations.js';
+import { command, needed, optional } from '../../cli/options.js';
+import { usageError } from '../../cli/outcome.js';
+import { publicStatusOf, type Heard } from './public-status.js';
+import { printFields, required, resolveFlags, withConnection } from '../../cli/settings.js';
+import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+
+const LEAST_FRESH_SECONDS = 60;
+
+export const pageCommand = command(
+  'page',
+  'write the status for everybody, signed and without names of TSAs, for a web server; run it every few minutes',
+  (sub) =>
+    sub
+      .option('out', needed('directory; index.html, status.json and verify.html in it are replaced'))
+      .option('stale-after', {
+        ...optional('from then on the page says that it is out of date'),
+        default: '15min',
+      }),
+  async (flags, session) => {
+    const { MAX_FRESH_SECONDS, signStatus, verifyStatus } = await import('../../../../src/public/status.js');
+    const { statusPage, verifyPage } = await import('../../../../src/public/pages.js');
+    const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
+    if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
+      throw usageError('--stale-after is from 1min to 1d');
+    const file = required(resolveFlags(flags, session), 'genesis', 'visitors verify the signature with it');
+    const trusted = readGenesisFile(file);
+    await withConnection(flags, session, async ({ connection, credentials }) => {
+      // Before the nodes are asked: what they say is at least this new.
+      const made = Math.floor(Date.now() / 1000);
+      const heard = await hear(connection);
+      const status = { genesis: hexOf(trusted.hash), made, stale: made + fresh, ...publicStatusOf(heard) };
+      const signed = signStatus(status, credentials.tls.chain, (message) =>
+        credentials.person.signer.signNow(message),
+      );
+      const verdict = verifyStatus(bytesOf(signed), trusted);
+      if (!verdict.ok)
+        throw usageError(
+          `no visitor would accept your signature: ${verdict.message}; --genesis and --cert must be of one cluster`,
+        );
+      await replaceFiles(flags.out, {
+        'verify.html': verifyPage(),
+        'status.json': signed,
+        'index.html': statusPage(status, signed, readFileOf('--genesis', file, fileKinds.genesis)),
+      });
+      printFields(session, flags, {
+        page: join(flags.out, 'index.html'),
+        service: status.service,
+        stale: posixLabel(status.stale),
+      });
+    });
+  },
+);
+
+/**
+ * That no node answers is a status, too, and the one that people look for.
+ * @throws RpcError if the caller is turned away, which says nothing about the service
+ * @throws CliError usage if a member cannot be asked, and so would be shown as silent
+ */
+async function hear(connection: Connection): Promise<Heard> {
+  const answers = await connection.callAll('GetStatus', {});
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));
+  if (newest === undefined) {
+    for (const answer of answers) if ('error' in answer && !answer.error.retryable) throw answer.error;
+    return { members: [], views, interruptions: [] };
+  }
+  const members = newest.nodes.filter(({ inForce }) => inForce);
+  const missing = members.find(({ node }) => answers.every((answer) => answer.node !== node));
+  if (missing !== undefined)
+    throw usageError(
+      `add ${missing.node}=HOST:PORT, its administration listener, to --endpoints or the context: the page is about every member`,
+    );
+  await connection.askNewest();
+  return { members, views, ...(await connection.call('ListInterruptions', {})).value };
+}
+
+/** Each is whole at every moment, and readable for the account of a web server. */
+async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
+  const { mkdir } = await import('node:fs/promises');
+  const { writeFileAtomically } = await import('../../../../src/files/atomic-file.js');
+  await mkdir(directory).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  });
+  for (const [name, text] of Object.entries(files))
+    await writeFileAtomically(join(directory, name), bytesOf(text), 0o644);
+}

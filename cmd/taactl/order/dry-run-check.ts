@@ -1,0 +1,67 @@
+/** Asks a node whether the cluster would refuse an order, so that its author learns it, and not the approver days later. */
+
+import type { Order } from '../../../src/authority/orders/index.js';
+import type { Connection } from '../../../src/operator/connection.js';
+import { statementFor, type Details } from '../../../src/operator/ordering.js';
+import type { CheckOrderResponse__Output } from '../../../src/wire/gen/taa/v1/CheckOrderResponse.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import type { Session } from '../cli/settings.js';
+
+export type Check = CheckOrderResponse__Output;
+
+/** Null if the node runs a program that cannot check orders. */
+export async function checkStatement(
+  connection: Connection,
+  statement: Uint8Array,
+  body: Uint8Array = new Uint8Array(0),
+): Promise<Check | null> {
+  try {
+    return (await connection.call('CheckOrder', { statement, body })).value;
+  } catch (error) {
+    if (RpcError.from(error).reason === 'METHOD_UNKNOWN') return null;
+    throw error;
+  }
+}
+
+export const checkOrder = async (
+  connection: Connection,
+  order: Order,
+  details: Details | null,
+): Promise<Check | null> =>
+  checkStatement(connection, (await statementFor(connection, order)).statement, details?.bytes);
+
+/** Null if the order would be accepted, or was not checked. */
+export const refusalText = (check: Check | null): string | null =>
+  check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
+
+/** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
+export function requireAccepted(check: Check | null): void {
+  const refusal = refusalText(check);
+  if (refusal !== null) throw new RpcError('COMMAND_REFUSED', refusal);
+}
+
+/** Waiting only makes these worse. Any other cause may be gone by the time of the approval, for example through an earlier order. */
+const finalRefusals = ['NOTICE_TOO_SHORT', 'PERIOD_NOT_ALLOWED'];
+
+/**
+ * Call before signing. The cluster checks an order that needs approval only when the last approver signs.
+ * @throws RpcError COMMAND_REFUSED if no approval could ever carry it out
+ */
+export async function checkBeforeProposing(
+  connection: Connection,
+  session: Session,
+  order: Order,
+  details: Details | null = null,
+): Promise<void> {
+  // A stop never waits for approval, and must not wait for one more call either.
+  if (order.command === 'stopClient') return;
+  // The check is advice: if it fails, submitting the order reports the cause.
+  const check = await checkOrder(connection, order, details).catch(() => null);
+  if (check?.needsApproval !== true) return;
+  if (finalRefusals.includes(check.refusal)) requireAccepted(check);
+  const refusal = refusalText(check);
+  if (refusal !== null)
+    session.stderr.write(
+      `taactl: the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${refusal}\n`,
+    );
+}

@@ -1,0 +1,84 @@
+/** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
+
+import { signaturesNeeded } from '../../../src/authority/approval/approvals.js';
+import { mayOrder, questionOf, statementOf, type Order } from '../../../src/authority/orders/index.js';
+import type { Details } from '../../../src/operator/ordering.js';
+import { taiNs } from '../../../src/time/types.js';
+import { approvalsOf, peopleOf } from './approvers.js';
+import { checkOrder, requireAccepted } from './dry-run-check.js';
+import { changesOf } from './changes.js';
+import { fileFields, statementFields, type Fields } from './text.js';
+import { CliError, exitCodes } from '../cli/outcome.js';
+import { print, type Connected, type GlobalFlags, type Session } from '../cli/settings.js';
+import { renderFields } from '../cli/output/table.js';
+
+export interface Planned {
+  readonly order: Order;
+  /** The command goes on if the key was reported before. */
+  readonly isRepeatable?: boolean;
+  readonly details?: Details | null;
+  /** What the command says once the order has taken effect. */
+  readonly says?: Fields;
+}
+
+const CHECKED = 'nothing was signed or changed; the cluster checks the order again when it is given';
+const UNCHECKED =
+  'nothing was signed or changed; the node runs an older program that cannot check orders, so the cluster may still refuse this one';
+
+/** @throws CliError denied if the role may not give one of them; RpcError COMMAND_REFUSED if the cluster would refuse the first */
+export async function printPlanned(
+  flags: GlobalFlags,
+  session: Session,
+  connected: Connected,
+  planned: readonly Planned[],
+): Promise<void> {
+  const seen = await Promise.all(planned.map((each) => foreseen(connected, each)));
+  // Later orders may depend on the effect of the first, so only the first can be checked against the present state.
+  const [first] = planned;
+  const check =
+    first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
+  // `key compromise` can be repeated after an interruption, and then passes over what was reported before.
+  if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
+  const orders = seen.map(({ command, statement, attached, changes, signatures }) => ({
+    command,
+    statement: Object.fromEntries(statement),
+    attached: attached.map(([name, value]) => ({ name, value })),
+    changes: changes.map((change) => ({ ...change })),
+    signatures,
+  }));
+  print(session, flags, { dryRun: true, checked: check !== null, orders }, () => {
+    const texts = seen.map(({ statement, attached, changes, says, signatures }) =>
+      renderFields([
+        ...statement,
+        ...attached,
+        ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
+        ...says,
+        ['takes effect', signatures === 1 ? 'with your signature alone' : `with ${signatures} signatures`],
+      ]),
+    );
+    return [...texts, `dry run: ${check === null ? UNCHECKED : CHECKED}\n`].join('\n');
+  });
+}
+
+async function foreseen({ connection, credentials }: Connected, { order, details, says = [] }: Planned) {
+  const { role, name } = credentials.identity;
+  if (!mayOrder(role, order.command))
+    throw new CliError(
+      exitCodes.denied,
+      'ROLE_NOT_ALLOWED',
+      `the role ${role} cannot order ${order.command}`,
+    );
+  const [people, approvals] = await Promise.all([peopleOf(connection), approvalsOf(connection)]);
+  const envelope = { cluster: connection.cluster, nonce: new Uint8Array(16), expires: taiNs(0n) };
+  return {
+    command: order.command,
+    // These two are chosen at the moment of signing.
+    statement: statementFields(statementOf({ ...envelope, order })).filter(
+      ([field]) => field !== 'nonce' && field !== 'expires',
+    ),
+    attached: details == null ? [] : await fileFields(order, details.bytes),
+    changes: await changesOf(connection, order),
+    says,
+    signatures: signaturesNeeded(questionOf(order, people, approvals, false), people, name),
+  };
+}

@@ -1,0 +1,94 @@
+/** Signs and submits a person's order, and prints the result as one document. */
+
+import type { Order } from '../../../src/authority/orders/index.js';
+import type { Details } from '../../../src/operator/ordering.js';
+import type { Connection } from '../../../src/operator/connection.js';
+import { deviceNamed, isDeviceId } from '../cli/device-lookup.js';
+import type * as Checks from './dry-run-check.js';
+import type { printPlanned } from './dry-run.js';
+import { CliError, exitCodes } from '../cli/outcome.js';
+import { print, withConnection, type Connected, type GlobalFlags, type Session } from '../cli/settings.js';
+import { renderFields } from '../cli/output/table.js';
+import { waitingIn } from './waiting.js';
+
+type Fields = readonly (readonly [name: string, value: string])[];
+
+/**
+ * @param given the order, or a function that makes it from the present state of the cluster
+ * @param details the detached body that the order names; a function is asked once the order is made
+ * @param says fields to show besides the place in the log, once the order has taken effect; a function may look at the cluster before
+ *   the order is signed, and refuse it
+ * @param made what its record made, once it took effect
+ */
+export async function submitOrder(
+  flags: GlobalFlags,
+  session: Session,
+  given: Order | ((connected: Connected) => Promise<Order>),
+  details: Details | null | (() => Details | null) = null,
+  says: Fields | ((connected: Connected) => Promise<Fields>) = [],
+  made: (connected: Connected, leaf: number) => Promise<Readonly<Record<string, string>>> = () =>
+    Promise.resolve({}),
+): Promise<void> {
+  await withConnection(flags, session, async (connected) => {
+    const { connection, credentials } = connected;
+    const order = await onDevice(connected, typeof given === 'function' ? await given(connected) : given);
+    await requireVersion(connection, order);
+    const said = typeof says === 'function' ? await says(connected) : says;
+    const body = typeof details === 'function' ? details() : details;
+    if (flags.dryRun === true)
+      return rehearse(flags, session, connected, [{ order, details: body, says: said }]);
+    await checkBeforeProposing(connection, session, order, body);
+    const { signAndSubmit } = await import('../../../src/operator/ordering.js');
+    const committed = await signAndSubmit(connection, credentials.person, order, body);
+    const waiting = waitingIn(committed, session);
+    const results = waiting === null ? await made(connected, committed.leaf) : {};
+    const device = committed.device ?? ('device' in order ? order.device : null);
+    const document = {
+      command: order.command,
+      device,
+      leaf: String(committed.leaf),
+      raftIndex: String(committed.raftIndex),
+      node: committed.node,
+      ...results,
+      ...waiting?.json,
+    };
+    print(session, flags, document, () =>
+      renderFields([
+        ['command', order.command],
+        ...(device === null ? [] : [['device', device] as const]),
+        ...(waiting === null ? said : []),
+        ...Object.entries(results),
+        ['record', `leaf ${committed.leaf}`],
+        ['committed by', committed.node],
+        ...(waiting?.fields ?? []),
+      ]),
+    );
+  });
+}
+
+/** In the place of signing, under --dry-run. */
+export const rehearse: typeof printPlanned = async (...given) =>
+  (await import('./dry-run.js')).printPlanned(...given);
+
+/** Loaded on demand, like the signing itself, so that commands that only read start fast. */
+export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (...given) =>
+  (await import('./dry-run-check.js')).checkBeforeProposing(...given);
+
+/** The same order with the id of the device, which the person may have named otherwise. */
+async function onDevice(connected: Connected, order: Order): Promise<Order> {
+  if (!('device' in order) || isDeviceId(order.device)) return order;
+  return { ...order, device: (await deviceNamed(connected, order.device)).device };
+}
+
+/** A cluster with an older state machine could not read the order; this says why. */
+export async function requireVersion(connection: Connection, order: Order): Promise<void> {
+  const { versionFor } = await import('../../../src/authority/orders/index.js');
+  const needed = versionFor(order);
+  const { value } = await connection.call('GetStatus', {});
+  if (value.stateMachineVersion >= needed) return;
+  throw new CliError(
+    exitCodes.failed,
+    'STATE_MACHINE_OLDER',
+    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
+  );
+}

@@ -1,0 +1,153 @@
+/**
+ * Whether each order in the log had the signatures that the policy of that moment asked for. An order that needed more than one is on
+ * record as proposed; votes follow; and the record of the order itself names the proposal.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { ALONE, isUnconfirmed, mayApprove, signaturesNeeded, type Question } from '../../authority/approval/approvals.js';
+import type { Approvals } from '../../authority/model.js';
+import { endedBy, questionOf, type Order } from '../../authority/orders/index.js';
+import type { Vote } from '../../authority/orders/kind.js';
+import { WAITS } from '../../authority/approval/waiting-orders.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap, CborValue } from '../../base/cbor.js';
+import { sha256 } from '../../base/crypto.js';
+import { integerOf } from '../../verify/log/audit-records.js';
+import type { People, Person } from '../../verify/members/people.js';
+
+interface Proposal {
+  readonly digest: Uint8Array;
+  readonly signer: string;
+  /** Null while its statement, which is kept beside the log, has not been read. */
+  readonly order: Order | null;
+  readonly time: bigint;
+  readonly until: bigint;
+  readonly approvedBy: readonly string[];
+  /** Another order ended it. The next records must say so. */
+  readonly isOvertaken: boolean;
+  /** The log entry with its last vote; null while it waits. */
+  readonly ended: CborValue | null;
+}
+
+/** What counted when a record was made. */
+export interface Moment {
+  readonly people: People;
+  /** Null before state machine version 6, and while one signature is enough for everything. */
+  readonly approvals: Approvals | null;
+  /** The proposal that the record names, as it stood; null if there is none. */
+  readonly proposal: Proposal | null;
+}
+
+export class ApprovalsInLog {
+  readonly #proposals = new Map<LeafIndex, Proposal>();
+
+  momentOf(record: CborMap, people: People, approvals: Approvals | null): Moment {
+    const leaf = record.get('proposal');
+    const proposal = typeof leaf === 'number' ? (this.#proposals.get(leaf) ?? null) : null;
+    return { people, approvals, proposal };
+  }
+
+  /** @param order null if the statement is kept beside the log @returns what is wrong with the proposal, or null */
+  propose(leaf: LeafIndex, record: CborMap, order: Order | null): string | null {
+    const [digest, signer] = [record.get('waiting'), record.get('signer')];
+    const [time, until] = [integerOf(record.get('time')), integerOf(record.get('until'))];
+    if (!(digest instanceof Uint8Array) || typeof signer !== 'string' || time === null || until === null)
+      return 'the proposed order cannot be read';
+    if (until !== time + WAITS) return 'the proposed order waits for another time than orders do';
+    this.#proposals.set(leaf, {
+      digest,
+      signer,
+      order,
+      time,
+      until,
+      approvedBy: [],
+      isOvertaken: false,
+      ended: null,
+    });
+    return null;
+  }
+
+  /** A vote whose signature was checked. @returns what is wrong with it, or null */
+  vote(record: CborMap, by: Person, vote: Vote, waiting: Uint8Array, moment: Moment): string | null {
+    const { proposal, people } = moment;
+    const leaf = record.get('proposal');
+    const isWaiting = proposal?.ended === null && !proposal.isOvertaken;
+    if (!isWaiting || typeof leaf !== 'number' || !equalBytes(proposal.digest, waiting))
+      return `${by.name} voted on an order that did not wait`;
+    const index = record.get('index') ?? null;
+    const time = integerOf(record.get('time'));
+    if (time === null || time >= proposal.until) return `${by.name} voted when the order waited no more`;
+    const isOwn = by.name === proposal.signer;
+    const question = questionAbout(proposal.order, moment);
+    if (vote === 'withdrawn' ? !isOwn : isOwn || !mayApprove(by, question))
+      return `${by.name} could not say that the order of ${proposal.signer} is ${vote}`;
+    if (vote === 'approved' && proposal.approvedBy.includes(by.name))
+      return `${by.name} approved the order of ${proposal.signer} twice`;
+    const approvedBy = vote === 'approved' ? [...proposal.approvedBy, by.name] : proposal.approvedBy;
+    const isComplete = 1 + approvedBy.length >= signaturesNeeded(question, people, proposal.signer);
+    const ended = vote !== 'approved' || isComplete ? index : null;
+    this.#proposals.set(leaf, { ...proposal, approvedBy, ended });
+    return null;
+  }
+
+  /** An order took effect: those that it ends wait no more. */
+  follow(order: Order): void {
+    for (const [leaf, proposal] of this.#proposals)
+      if (
+        proposal.ended === null &&
+        endedBy(order, proposal.order, [proposal.signer, ...proposal.approvedBy]) !== null
+      )
+        this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
+  }
+
+  /** A recovery ends every order that waits. */
+  overtakeAll(): void {
+    for (const [leaf, proposal] of this.#proposals)
+      if (proposal.ended === null) this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
+  }
+
+  /** @returns what is wrong with the record that an order ended without effect, or null */
+  lapse(record: CborMap, { proposal }: Moment): string | null {
+    const leaf = record.get('proposal');
+    const time = integerOf(record.get('time'));
+    if (proposal?.ended !== null || typeof leaf !== 'number' || time === null)
+      return 'an order ended that did not wait';
+    this.#proposals.set(leaf, { ...proposal, ended: record.get('index') ?? null });
+    return proposal.isOvertaken || time >= proposal.until
+      ? null
+      : `the order of ${proposal.signer} ended without a reason`;
+  }
+}
+
+/** Why an order did not have the signatures that it needed, or null. */
+export function faultOfSignatures(
+  record: CborMap,
+  order: Order,
+  statement: Uint8Array,
+  signer: string,
+  { people, approvals, proposal }: Moment,
+): string | null {
+  // A vote names the proposal, too, and needs no other signature.
+  const hasWaited = record.has('proposal') && !('waiting' in order);
+  const question = questionOf(order, people, approvals ?? {}, hasWaited);
+  const needed = signaturesNeeded(question, people, signer);
+  const isDoubtful =
+    question.about !== null && isUnconfirmed(question.about, people, signer, approvals ?? {}, hasWaited);
+  if (isDoubtful !== (record.get('unconfirmed') === true))
+    return `the log does not say as it was whether others confirmed the ${order.command} of ${signer}`;
+  if (!hasWaited)
+    return needed === 1
+      ? null
+      : `${signer} alone signed the ${order.command}, which takes ${needed} signatures`;
+  if (proposal === null || !equalBytes(proposal.digest, sha256(statement)))
+    return `the ${order.command} of ${signer} is not the one that was proposed`;
+  if (proposal.ended !== record.get('index') || 1 + proposal.approvedBy.length < needed)
+    return `the ${order.command} of ${signer} was carried out without ${needed} signatures`;
+  return null;
+}
+
+/** A statement that is kept beside the log is that of a registration. */
+const questionAbout = (order: Order | null, { people, approvals }: Moment): Question =>
+  order === null
+    ? { approval: approvals?.routine ?? ALONE, about: null }
+    : questionOf(order, people, approvals ?? {}, true);

@@ -1,0 +1,28 @@
+/** The thread in which ./checkpoints-ahead.ts has the signatures of checkpoints verified. */
+
+import { parentPort } from 'node:worker_threads';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
+import { nameOfQuestion } from '../../base/known-signatures.js';
+
+export interface CheckpointBatch {
+  readonly notes: readonly Uint8Array[];
+  readonly policy: CheckpointPolicy;
+}
+
+/** @returns the names of all valid signatures */
+function validIn({ notes, policy }: CheckpointBatch): readonly string[] {
+  const valid: string[] = [];
+  const verifier: SignatureVerifier = {
+    verify(...question) {
+      const isValid = nodeVerifier.verify(...question);
+      if (isValid) valid.push(nameOfQuestion(question));
+      return isValid;
+    },
+  };
+  for (const note of notes) verifyCheckpoint(note, policy, verifier);
+  return valid;
+}
+
+parentPort?.on('message', (batch: CheckpointBatch) => parentPort?.postMessage(validIn(batch)));

@@ -1,0 +1,100 @@
+/**
+ * The keys of the audited devices according to the log, followed leaf by leaf: what a device measured or acknowledged must be
+ * signed with a key that it had at that time. So a node's stolen keys are not enough to speak for a device.
+ */
+
+import { readFacts } from '../../authority/audits/measurement-facts.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { CborReader, parse } from '../../base/cbor-reader.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { isMeasurementSigned, isNoticeSigned, isStopSigned } from '../../verify/device-statements.js';
+import type { Genesis } from '../../verify/genesis.js';
+
+interface Key {
+  readonly spki: Uint8Array;
+  readonly suspended: boolean;
+}
+
+export class DevicesInLog {
+  readonly #clusterId: string;
+  readonly #keys = new Map<string, readonly Key[]>();
+
+  constructor({ clusterId }: Genesis) {
+    this.#clusterId = clusterId;
+  }
+
+  /** @returns what is wrong with this record, or null; records of other types are ignored */
+  inspect(type: string, record: CborMap): string | null {
+    const reader = new CborReader(record, type);
+    const read = parse(() => {
+      switch (type) {
+        case 'registration':
+          this.#keys.set(reader.text('device'), [{ spki: reader.bytes('spki'), suspended: false }]);
+          return null;
+        case 'deregistration':
+          this.#keys.delete(reader.text('device'));
+          return null;
+        case 'credential':
+          this.#keyChanged(reader);
+          return null;
+        case 'measurement':
+          return this.#measurement(reader);
+        case 'stopAcknowledgement':
+          return this.#acknowledgement(reader);
+        case 'noticeAcknowledgement':
+          return this.#noticeTaken(reader);
+        default:
+          return null;
+      }
+    });
+    return read.ok ? read.value : `the ${type} record cannot be read`;
+  }
+
+  #keyChanged(reader: CborReader): void {
+    const device = reader.text('device');
+    const spki = reader.bytes('spki');
+    const suspended = ['suspended', 'compromised'].includes(reader.text('change'));
+    const others = (this.#keys.get(device) ?? []).filter((key) => !equalBytes(key.spki, spki));
+    this.#keys.set(device, [...others, { spki, suspended }]);
+  }
+
+  #measurement(reader: CborReader): string | null {
+    const facts = readFacts(reader);
+    const keys = this.#keysOf(facts.device);
+    const { run, seed } = facts;
+    const prober = seed === undefined ? null : { node: reader.text('node'), run, seed };
+    return prober !== null && isMeasurementSigned(this.#clusterId, facts, prober, keys, nodeVerifier)
+      ? null
+      : `${facts.device} did not sign the readings that ${reader.text('node')} says it measured`;
+  }
+
+  #acknowledgement(reader: CborReader): string | null {
+    const device = reader.text('device');
+    const stop = {
+      order: reader.uint('order'),
+      statement: reader.bytes('statement'),
+      signature: reader.bytes('signature'),
+    };
+    return isStopSigned(this.#clusterId, stop, this.#keysOf(device), nodeVerifier)
+      ? null
+      : `${device} did not sign that it stopped, as ${reader.text('node')} says`;
+  }
+
+  #noticeTaken(reader: CborReader): string | null {
+    const device = reader.text('device');
+    const said = {
+      notice: reader.optionalUint('number') ?? reader.uint('notice'),
+      statement: reader.bytes('statement'),
+      signature: reader.bytes('signature'),
+    };
+    return isNoticeSigned(this.#clusterId, said, this.#keysOf(device), nodeVerifier)
+      ? null
+      : `${device} did not sign that it got notice ${said.notice}, as ${reader.text('node')} says`;
+  }
+
+  #keysOf(device: string): readonly Uint8Array[] {
+    const keys = this.#keys.get(device) ?? [];
+    return keys.filter(({ suspended }) => !suspended).map(({ spki }) => spki);
+  }
+}

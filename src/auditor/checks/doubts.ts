@@ -1,0 +1,145 @@
+/**
+ * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that the records before it give.
+ * What people entered or stated about a key must agree with the causes in the log.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { digestOfDevices } from '../../authority/doubts.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { enteredIn, isSameDoubt, type KnownDoubts } from '../../verify/doubts/causes.js';
+import type { Doubt } from '../../verify/doubts/doubt.js';
+import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
+import {
+  decodeDoubtLists,
+  DoubtTree,
+  encodeDoubtLists,
+  readDoubtRootRecord,
+  type DoubtRootRecord,
+} from '../../verify/doubts/lists.js';
+import type { Genesis } from '../../verify/genesis.js';
+
+export interface LeafFault {
+  readonly leaf: LeafIndex;
+  readonly detail: string;
+}
+
+/** A root record, and what the log gives at its place. The salts are in its detached body, which is read later. */
+interface ExpectedTree {
+  readonly leaf: LeafIndex;
+  readonly record: DoubtRootRecord;
+  readonly doubts: KnownDoubts['doubts'];
+  readonly devices: Uint8Array;
+}
+
+export class DoubtChecks {
+  readonly #found: DoubtsInLog;
+  readonly #devices = new Set<string>();
+  #devicesDigest: Uint8Array | null = null;
+  /** By the hexadecimal hash of the detached body. */
+  readonly #trees = new Map<string, ExpectedTree>();
+  readonly #units = new Map<string, Uint8Array>();
+  readonly #entered: (readonly [leaf: LeafIndex, doubt: Doubt])[] = [];
+
+  constructor({ members }: Pick<Genesis, 'members'>) {
+    this.#found = new DoubtsInLog(members);
+  }
+
+  /** Takes every record in the order of the log. @returns what is wrong with it, or null */
+  inspect(leaf: LeafIndex, bytes: Uint8Array, record: CborMap): string | null {
+    this.#found.inspect(leaf, record);
+    const [type, device, details] = [record.get('type'), record.get('device'), record.get('details')];
+    if ((type === 'registration' || type === 'deregistration') && typeof device === 'string') {
+      if (type === 'registration') this.#devices.add(device);
+      else this.#devices.delete(device);
+      this.#devicesDigest = null;
+    }
+    if (type === 'units' && details instanceof Uint8Array) this.#units.set(hexOf(details), details);
+    if (type === 'doubtsEntered')
+      this.#entered.push(...enteredIn(record).map((doubt) => [leaf, doubt] as const));
+    return type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null;
+  }
+
+  #root(leaf: LeafIndex, record: DoubtRootRecord | null): string | null {
+    const known = this.#found.recorded;
+    if (record === null || known === null)
+      return 'the root of the doubts cannot be read, or precedes version 7';
+    if (record.complete && known.unknownUntil !== null)
+      return 'the root of the doubts claims to be complete, but no order has entered the earlier doubts';
+    const devices = (this.#devicesDigest ??= digestOfDevices([...this.#devices].sort()));
+    const same = this.#trees.get(hexOf(record.lists));
+    if (same === undefined) {
+      this.#trees.set(hexOf(record.lists), { leaf, record, doubts: known.doubts, devices });
+      return null;
+    }
+    const isUnchanged = same.doubts === known.doubts && equalBytes(same.devices, devices);
+    return isUnchanged && isRootOf(record, same.record)
+      ? null
+      : `the root of the doubts repeats the lists of leaf ${same.leaf}, which are not those in force`;
+  }
+
+  /** @param hash of a detached body, in hexadecimal */
+  inspectBody(hash: string, body: Uint8Array): LeafFault | null {
+    const units = this.#units.get(hash);
+    if (units !== undefined) this.#found.keys.learnUnits(units, body);
+    const expected = this.#trees.get(hash);
+    if (expected === undefined) return null;
+    const lists = orNull(() => decodeDoubtLists(body));
+    const isRight =
+      lists !== null &&
+      equalBytes(digestOfDevices(lists.devices), expected.devices) &&
+      equalBytes(encodeDoubtLists({ ...lists, doubts: expected.doubts }), body) &&
+      isRootOf(expected.record, new DoubtTree(lists));
+    const detail = 'the root of the doubts is not that of the doubts and devices in the log';
+    return isRight ? null : { leaf: expected.leaf, detail };
+  }
+
+  /**
+   * After all records and bodies: where the doubts in the state differ from their causes in the log. A difference that a later order has
+   * put right, or that people have signed as a correction, is no fault any more.
+   */
+  faults(): readonly LeafFault[] {
+    const known = this.#found.recorded;
+    // A missing body is reported as such.
+    if (known === null || this.#found.unreadUnits().length > 0) return [];
+    const derived = this.#found.derived();
+    const standing = known.doubts.filter(({ amendment }) => amendment === null);
+    const missing = known.unknownUntil === null ? this.#found.missing() : [];
+    const shortened = derived.filter((cause) =>
+      standing.some((doubt) => isSameDoubt(doubt, cause) && !covers(doubt, cause)),
+    );
+    const invented = this.#entered.filter(
+      ([, entered]) =>
+        standing.some((doubt) => isSameDoubt(doubt, entered)) &&
+        !derived.some((cause) => isCauseOf(entered, cause)),
+    );
+    return [
+      ...missing.map(({ id }) => ({
+        leaf: id,
+        detail: 'this record causes a doubt that the cluster does not list; enter it with taactl doubt enter',
+      })),
+      ...shortened.map(({ id }) => ({
+        leaf: id,
+        detail: `the cluster lists doubt ${id} with a shorter period than this record gives; correct it with taactl doubt correct`,
+      })),
+      ...invented.map(([leaf, { id }]) => ({
+        leaf,
+        detail: `doubt ${id} was entered, but the log has no such cause; withdraw it with taactl doubt withdraw`,
+      })),
+    ];
+  }
+}
+
+const isRootOf = (record: DoubtRootRecord, { root, size }: Pick<DoubtTree, 'root' | 'size'>): boolean =>
+  record.size === size && equalBytes(record.root, root);
+
+const covers = (doubt: Doubt, cause: Doubt): boolean =>
+  doubt.until >= cause.until &&
+  (doubt.since === null || (cause.since !== null && doubt.since <= cause.since));
+
+const isCauseOf = (entered: Doubt, cause: Doubt): boolean =>
+  isSameDoubt(entered, cause) &&
+  entered.node === cause.node &&
+  hexOf(entered.key ?? new Uint8Array(0)) === hexOf(cause.key ?? new Uint8Array(0)) &&
+  entered.devices.every((device) => cause.devices.includes(device));

@@ -1,0 +1,98 @@
+/**
+ * Interruptions of the service, according to the log. They stop devices without a stop order for each, and release them: only while one
+ * that somebody ordered is in force, or when it ends.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { CborMap } from '../../base/cbor.js';
+import { isMap } from '../../base/cbor-reader.js';
+import { integerOf } from '../../verify/log/audit-records.js';
+
+interface Ordered {
+  readonly of: unknown;
+  readonly name: unknown;
+  readonly from: bigint;
+  readonly until: bigint | null;
+  readonly stands: 'planned' | 'inForce' | 'ended';
+  /** The entry of the log that ended it. */
+  readonly endedBy?: unknown;
+}
+
+/** Of a record that follows from an interruption alone. */
+interface Judged {
+  readonly fault: string | null;
+}
+
+const following: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
+
+export class ServiceInLog {
+  readonly #ordered = new Map<number, Ordered>();
+  readonly #subscribers = new Map<unknown, unknown>();
+  /** Devices that an interruption stopped, and no person since. */
+  readonly #stopped = new Set<unknown>();
+  /** What the last order called off or ended. */
+  #resumed: unknown = null;
+
+  /** @returns null for a record that has to rest on an order of its own, or says nothing about this */
+  follow(leaf: LeafIndex, type: string, record: CborMap): Judged | null {
+    if (type === 'registration') this.#subscribers.set(record.get('device'), record.get('subscriber'));
+    if (type === 'serviceResumed') this.#resumed = record.get('service');
+    if (type === 'serviceSuspended' || type === 'serviceTerminated') this.#order(leaf, record);
+    if (type === 'interruption') return { fault: this.#change(record) };
+    if (!following.has(type)) return null;
+    if (record.has('service')) return { fault: this.#judge(type, record) };
+    // A stop that is only dated back leaves the device as it stands.
+    if (!record.has('extends')) this.#stopped.delete(record.get('device'));
+    return null;
+  }
+
+  #order(leaf: LeafIndex, record: CborMap): void {
+    const scope = record.get('scope');
+    this.#ordered.set(leaf, {
+      of: scope !== undefined && isMap(scope) ? scope.get('of') : null,
+      name: scope !== undefined && isMap(scope) ? scope.get('name') : null,
+      from: integerOf(record.get('from')) ?? integerOf(record.get('time')) ?? 0n,
+      until: integerOf(record.get('until')),
+      stands: 'planned',
+    });
+  }
+
+  #change(record: CborMap): string | null {
+    const service = record.get('service');
+    const change = record.get('change') === 'began' ? 'began' : 'ended';
+    const time = integerOf(record.get('time')) ?? 0n;
+    const ordered = this.#ordered.get(Number(service));
+    if (ordered === undefined) return 'an interruption of the service that nobody ordered';
+    const { stands, from, until } = ordered;
+    const isDue =
+      change === 'began'
+        ? stands === 'planned' && from <= time
+        : stands === 'inForce' && (this.#resumed === service || (until !== null && until <= time));
+    this.#ordered.set(
+      Number(service),
+      change === 'began'
+        ? { ...ordered, stands: 'inForce' }
+        : { ...ordered, stands: 'ended', endedBy: record.get('index') },
+    );
+    return isDue ? null : `the interruption ${Number(service)} ${change} at another time than was ordered`;
+  }
+
+  #judge(type: string, record: CborMap): string | null {
+    const [service, device] = [record.get('service'), record.get('device')];
+    const ordered = this.#ordered.get(Number(service));
+    const isRelease = type === 'stopRelease';
+    const isDue = isRelease
+      ? ordered?.endedBy === record.get('index') && this.#stopped.has(device)
+      : ordered?.stands === 'inForce';
+    if (isRelease) this.#stopped.delete(device);
+    else this.#stopped.add(device);
+    return ordered !== undefined && isDue && this.#concerns(ordered, device)
+      ? null
+      : `the ${type} rests on an interruption of the service that does not concern its device then`;
+  }
+
+  #concerns({ of, name }: Ordered, device: unknown): boolean {
+    if (of === 'subscriber') return this.#subscribers.get(device) === name;
+    return of === 'all' || (of === 'device' && name === device);
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Checkpoints that an auditor kept earlier. They are the only protection against an older state and against a fork that
+ * is signed as well: however consistent a log is in itself, it must still contain their trees.
+ */
+
+import type { TreeEdge } from '../../audit/tree.js';
+import type { TreeSize } from '../../audit/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { damage, gap, otherRoot, type AuditFinding } from '../audit-report.js';
+import type { RecordChecks } from './record-checks.js';
+
+export interface KeptCheckpoint {
+  /** For findings: the file. */
+  readonly name: string;
+  readonly note: Uint8Array;
+}
+
+type Sized = KeptCheckpoint & { readonly size: TreeSize };
+
+export class KeptCheckpoints {
+  /** The largest size of a kept checkpoint; 0 if there is none. */
+  readonly size: TreeSize;
+  readonly #kept: readonly Sized[];
+  /** Roots of the verified tree at the sizes of these checkpoints. */
+  readonly #roots = new Map<TreeSize, Uint8Array>();
+
+  constructor(kept: readonly KeptCheckpoint[]) {
+    this.#kept = kept.map((one) => ({ ...one, size: readCheckpoint(one.note)?.checkpoint.size ?? 0 }));
+    this.size = Math.max(0, ...this.#kept.map(({ size }) => size));
+  }
+
+  /** To be called after every leaf of the verified tree. */
+  pass(edge: TreeEdge): void {
+    if (this.#kept.some(({ size }) => size === edge.size)) this.#roots.set(edge.size, edge.root());
+  }
+
+  /**
+   * To be called after all leaves.
+   * @param members whose signatures publish a checkpoint of a size, and those of all memberships
+   * @param beyond the finding for one that covers more than the verified tree of `size` leaves
+   */
+  findings(
+    size: TreeSize,
+    members: Pick<RecordChecks, 'policyAt' | 'policies'>,
+    beyond: (kept: Sized) => AuditFinding,
+  ): readonly AuditFinding[] {
+    return this.#kept.flatMap((kept) => {
+      const verdict = verifyCheckpoint(kept.note, members.policyAt(kept.size), nodeVerifier);
+      const isBeyond = kept.size > size;
+      const root = this.#roots.get(kept.size);
+      // A log that ends before a change of members, or lacks it, does not say who signs after it.
+      const isOfLaterMembers =
+        root === undefined && !verdict.ok && verdict.reasons.includes('otherMembership');
+      if (!verdict.ok && !isOfLaterMembers) {
+        // If records were lost and replaced, this checkpoint is the proof, whoever the members at that size are now.
+        const isOfOthers = members.policies.some(
+          (policy) => verifyCheckpoint(kept.note, policy, nodeVerifier).ok,
+        );
+        return isOfOthers
+          ? damage(
+              'earlierMismatch',
+              kept.name,
+              'it was signed by members of before for a tree that this log does not contain. Keep it: it is the proof',
+            )
+          : damage('checkpointInvalid', kept.name, verdict.reasons.join(', '));
+      }
+      if (isBeyond) return beyond(kept);
+      if (root === undefined) return gap('notLookedAt', kept.name, 'leaves that it covers are missing');
+      const said = verdict.checkpoint?.root ?? new Uint8Array(0);
+      return equalBytes(said, root) ? [] : otherRoot('earlierMismatch', kept.name, said, root);
+    });
+  }
+}

@@ -1,0 +1,358 @@
+/**
+ * Verifies a stored ledger from its bytes and a trust policy alone. Every leaf is hashed into a new tree, and
+ * everything that makes a claim about the tree is compared with it on the way: tiles, the image, published checkpoints,
+ * the witness state, and heads that the caller knows from elsewhere. One pass in order, bounded memory.
+ *
+ * Full bundles may reach beyond the image, which is written less often. A tree that ends before a checkpoint or the
+ * witness state is *incomplete*, not damaged: a running node replays the rest from its consensus log.
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { HASH_BYTES, leafHash } from '../../verify/log/merkle.js';
+import { imageFault } from '../../audit/ledger.js';
+import type { LedgerImage, LedgerStore, WitnessState } from '../../audit/storage.js';
+import { TILE_WIDTH, entriesPath, tilePath } from '../../audit/tiles.js';
+import { FullTile, TreeEdge } from '../../audit/tree.js';
+import type { LeafIndex, TreeHead, TreeSize } from '../../audit/types.js';
+
+export type LedgerFindingCode =
+  /** Bytes are not what the tree says. */
+  | 'imageDamaged'
+  | 'bundleDamaged'
+  | 'tileDamaged'
+  /** The store names it and does not hold it. */
+  | 'bundleMissing'
+  | 'tileMissing'
+  /** The store failed to read it. */
+  | 'unreadable'
+  /** A stored checkpoint is not one of this log, or not signed as the policy demands. */
+  | 'checkpointInvalid'
+  /** Signed for another tree than this. */
+  | 'checkpointMismatch'
+  | 'witnessMismatch'
+  | 'headMismatch'
+  /** `inspect` refused a leaf. */
+  | 'leafRefused'
+  /** Signed for more than the store holds: replay the consensus log, or verify a stopped node. */
+  | 'behindCheckpoint'
+  | 'behindWitness'
+  | 'behindHead';
+
+const INCOMPLETE: readonly LedgerFindingCode[] = ['behindCheckpoint', 'behindWitness', 'behindHead'];
+
+export interface LedgerFinding {
+  readonly code: LedgerFindingCode;
+  /** What it is about: a path of tlog-tiles, or a name with a size. */
+  readonly where: string;
+  readonly detail: string;
+}
+
+export interface LedgerExpectations {
+  /** The policy for a checkpoint of this size. Called after `inspect` has seen all leaves before it. */
+  readonly policyAt: (size: TreeSize) => CheckpointPolicy;
+  readonly verifier: SignatureVerifier;
+  readonly witness: WitnessState | null;
+  /** Heads that are known from elsewhere, such as receipts; in any order. */
+  readonly heads?: readonly TreeHead[];
+  /** Called for every readable leaf in order. Returns why the leaf is refused, or null. */
+  readonly inspect?: (index: LeafIndex, leaf: Uint8Array) => string | null;
+  /** The node was still fetching old records: what is missing is no finding. */
+  readonly isBeingFilled?: boolean;
+}
+
+export interface LedgerReport {
+  readonly verdict: 'intact' | 'incomplete' | 'damaged';
+  /** Head of the tree over the stored leaves. */
+  readonly head: TreeHead;
+  /** Verified checkpoints, and the size of the newest. */
+  readonly checkpoints: number;
+  readonly published: TreeSize;
+  /** The first 1,000 of them. */
+  readonly findings: readonly LedgerFinding[];
+}
+
+type VerifiedStore = Pick<LedgerStore, 'loadImage' | 'readBundle' | 'readTile' | 'readCheckpoint'>;
+
+const MAX_FINDINGS = 1000;
+
+/** Reads and verifies everything. Gives a report even if nothing could be read. */
+export const verifyLedger = (store: VerifiedStore, expectations: LedgerExpectations): Promise<LedgerReport> =>
+  new LedgerVerification(store, expectations).run();
+
+/** A head that the tree must pass through. */
+interface Target extends TreeHead {
+  /** Of a checkpoint. Verified after the leaves before it, because they say who may sign it. */
+  readonly note?: Uint8Array;
+  readonly mismatch: LedgerFindingCode;
+  readonly behind: LedgerFindingCode;
+  readonly what: string;
+}
+
+interface Believed {
+  readonly hashes: readonly Uint8Array[];
+  /** By position; null or absent where no leaf with that hash was found. */
+  readonly leaves: readonly (Uint8Array | null)[];
+}
+
+interface CompletedTile {
+  readonly level: number;
+  readonly index: number;
+  readonly tile: FullTile;
+}
+
+class LedgerVerification {
+  readonly #store: VerifiedStore;
+  readonly #expect: LedgerExpectations;
+  readonly #edge = new TreeEdge();
+  #image: LedgerImage | null = null;
+  /** Smallest size last. */
+  #targets: Target[] = [];
+  /** Checkpoints up to this size have become targets. */
+  #checkpointsUpTo: TreeSize = 0;
+  #checkpoints = 0;
+  #published: TreeSize = 0;
+  /** No leaf was missing so far. */
+  #isWhole = true;
+  readonly #findings: LedgerFinding[] = [];
+  /** Tiles that the appended leaves completed, to be compared with the stored ones. */
+  #completed: CompletedTile[] = [];
+
+  constructor(store: VerifiedStore, expectations: LedgerExpectations) {
+    this.#store = store;
+    this.#expect = expectations;
+    for (const head of expectations.heads ?? []) {
+      this.#target({
+        ...head,
+        mismatch: 'headMismatch',
+        behind: 'behindHead',
+        what: `head of size ${head.size}`,
+      });
+    }
+    const { witness } = expectations;
+    if (witness !== null) {
+      this.#target({
+        ...witness,
+        mismatch: 'witnessMismatch',
+        behind: 'behindWitness',
+        what: `witness of size ${witness.size}`,
+      });
+    }
+  }
+
+  async run(): Promise<LedgerReport> {
+    const image = await this.#read<LedgerImage>('image', (done) => this.#store.loadImage(done));
+    const fault = image === null ? null : imageFault(image);
+    if (fault !== null) this.#find('imageDamaged', 'image', fault);
+    else this.#image = image;
+    this.#compareTargets();
+    for (let index = 0; await this.#bundle(index); index++);
+    await this.#tail();
+    return this.#report();
+  }
+
+  /** One bundle and the tile over it. @returns false at the end of the bundles */
+  async #bundle(index: number): Promise<boolean> {
+    await this.#checkpointsWithin((index + 1) * TILE_WIDTH);
+    const leaves = await this.#read<readonly Uint8Array[]>(entriesPath(index), (done) =>
+      this.#store.readBundle(index, done),
+    );
+    const stored = await this.#tile(0, index);
+    if (leaves === null && (index + 1) * TILE_WIDTH > (this.#image?.size ?? 0)) return false;
+    const believed = this.#believed(index, leaves, stored, await this.#expectedRoot(index));
+    this.#isWhole &&= believed !== null;
+    if (believed === null) return false;
+    believed.hashes.forEach((hash, position) => this.#append(hash, believed.leaves[position] ?? null));
+    for (const completed of this.#completed.splice(0)) await this.#compareTile(completed);
+    return true;
+  }
+
+  /** What to continue with: the leaves, or the hashes of the tile where leaves are missing or wrong. */
+  #believed(
+    index: number,
+    leaves: readonly Uint8Array[] | null,
+    stored: Uint8Array | null,
+    root: Uint8Array | null,
+  ): Believed | null {
+    const path = entriesPath(index);
+    const computed = leaves?.length === TILE_WIDTH ? leaves.map(leafHash) : null;
+    const tile = stored?.length === TILE_WIDTH * HASH_BYTES ? split(stored) : null;
+    if (leaves === null) this.#findMissing('bundleMissing', path);
+    else if (computed === null) this.#find('bundleDamaged', path, `${leaves.length} leaves`);
+    if (leaves === null || computed === null) return tile === null ? null : { hashes: tile, leaves: [] };
+    if (stored === null || tile === null) return { hashes: computed, leaves };
+    const isSame = computed.map((hash, i) => equalBytes(hash, tile[i] as Uint8Array));
+    const wrong = isSame.indexOf(false);
+    // Either the bundle or the tile was altered, and the tile above tells which. A wrong tile is reported later, by
+    // `#compareTile`.
+    if (wrong === -1 || root === null || !equalBytes(FullTile.build(stored).root, root))
+      return { hashes: computed, leaves };
+    this.#find('bundleDamaged', path, `leaf ${index * TILE_WIDTH + wrong} is not the one in the tree`);
+    return { hashes: tile, leaves: leaves.map((leaf, i) => (isSame[i] === true ? leaf : null)) };
+  }
+
+  /** The root that the level above holds for a level-0 tile. Unverified: it only decides between bundle and tile. */
+  async #expectedRoot(index: number): Promise<Uint8Array | null> {
+    const above = Math.floor(index / TILE_WIDTH);
+    const position = index % TILE_WIDTH;
+    const hashes = await new Promise<Uint8Array | null>((resolve) =>
+      this.#store.readTile(1, above, (error, found) => resolve(error === null ? (found ?? null) : null)),
+    );
+    if (hashes?.length === TILE_WIDTH * HASH_BYTES)
+      return hashes.subarray(position * HASH_BYTES, (position + 1) * HASH_BYTES);
+    const isOnEdge = Math.floor((this.#image?.size ?? 0) / TILE_WIDTH ** 2) === above;
+    return isOnEdge ? (this.#image?.edge[1]?.[position] ?? null) : null;
+  }
+
+  #append(hash: Uint8Array, leaf: Uint8Array | null): void {
+    const index = this.#edge.size;
+    this.#edge.append(hash, (level, tileIndex, tile) =>
+      this.#completed.push({ level, index: tileIndex, tile }),
+    );
+    this.#isWhole &&= leaf !== null;
+    const refusal = leaf === null ? null : (this.#expect.inspect?.(index, leaf) ?? null);
+    if (refusal !== null) this.#find('leafRefused', `leaf ${index}`, refusal);
+    if (index + 1 === this.#image?.size) this.#compareImage(this.#image);
+    this.#compareTargets();
+  }
+
+  async #compareTile({ level, index, tile }: CompletedTile): Promise<void> {
+    const path = tilePath(level, index);
+    const stored = await this.#tile(level, index);
+    if (stored === null) this.#findMissing('tileMissing', path);
+    else if (!equalBytes(stored, tile.hashes()))
+      this.#find('tileDamaged', path, 'it is not the tile over these leaves');
+  }
+
+  #compareImage(image: LedgerImage): void {
+    const own = this.#edge.hashes();
+    const same =
+      own.length === image.edge.length &&
+      own.every((hashes, level) =>
+        hashes.every((hash, i) => equalBytes(hash, image.edge[level]?.[i] ?? new Uint8Array())),
+      );
+    if (!same) this.#find('imageDamaged', 'image', 'its edge is not the edge of these leaves');
+  }
+
+  /** Appends the leaves that only the image holds, and reports the heads that the stored tree does not reach. */
+  async #tail(): Promise<void> {
+    const image = this.#image;
+    const bundled = this.#edge.size;
+    if (image !== null && image.size > bundled && image.size - bundled === image.tail.length) {
+      for (const leaf of image.tail) this.#append(leafHash(leaf), leaf);
+    }
+    await this.#checkpointsWithin(Number.MAX_SAFE_INTEGER);
+    const { size } = this.#edge;
+    for (const target of this.#targets) {
+      this.#verifyNote(target, true);
+      this.#find(target.behind, target.what, `the stored tree has ${size} leaves`);
+    }
+  }
+
+  // ---- checkpoints and other heads ---------------------------------------------------------------------------------
+
+  /** Adds the checkpoints up to a size to the targets, before the leaves up to that size are appended. */
+  async #checkpointsWithin(size: TreeSize): Promise<void> {
+    while (this.#checkpointsUpTo < size) {
+      const from = this.#checkpointsUpTo + 1;
+      const where = `checkpoint from size ${from}`;
+      const note = await this.#read<Uint8Array>(where, (done) => this.#store.readCheckpoint(from, done));
+      const checkpoint = note === null ? null : (readCheckpoint(note)?.checkpoint ?? null);
+      // The next checkpoint is looked up by the size of this one. If that is unreadable, the search ends.
+      const isNext = checkpoint !== null && checkpoint.size >= from;
+      if (note !== null && !isNext) this.#find('checkpointInvalid', where, 'not a checkpoint');
+      this.#checkpointsUpTo = isNext ? checkpoint.size : Number.MAX_SAFE_INTEGER;
+      if (note !== null && isNext) this.#takeCheckpoint(note, checkpoint);
+    }
+  }
+
+  #takeCheckpoint(note: Uint8Array, head: TreeHead): void {
+    const what = `checkpoint of size ${head.size}`;
+    this.#target({ ...head, note, mismatch: 'checkpointMismatch', behind: 'behindCheckpoint', what });
+    this.#compareTargets();
+  }
+
+  /** @param isBeyond the leaves end before this checkpoint, so a later change of the members may be unknown */
+  #verifyNote({ note, size, what }: Target, isBeyond = false): void {
+    if (note === undefined) return;
+    const verdict = verifyCheckpoint(note, this.#expect.policyAt(size), this.#expect.verifier);
+    if (verdict.ok) {
+      this.#checkpoints++;
+      this.#published = Math.max(this.#published, size);
+      return;
+    }
+    const { reasons } = verdict;
+    // A missing leaf may have changed who signs.
+    const mayBeOfOthers =
+      (isBeyond && reasons.includes('otherMembership')) ||
+      (!this.#isWhole && !reasons.includes('badSignature'));
+    if (!mayBeOfOthers) this.#find('checkpointInvalid', what, reasons.join(', '));
+  }
+
+  #target(target: Target): void {
+    this.#targets.push(target);
+    this.#targets.sort((a, b) => b.size - a.size);
+  }
+
+  #compareTargets(): void {
+    for (;;) {
+      const target = this.#targets[this.#targets.length - 1];
+      if (target === undefined || target.size > this.#edge.size) return;
+      this.#targets.pop();
+      this.#verifyNote(target);
+      // Found too late, because the checkpoint before it was unreadable: the tree has grown past its size.
+      const isHere = target.size === this.#edge.size;
+      if (isHere && equalBytes(target.root, this.#edge.root())) continue;
+      this.#find(
+        target.mismatch,
+        target.what,
+        isHere ? 'its root is not the root of these leaves' : 'out of order',
+      );
+    }
+  }
+
+  // ---- reading and reporting ---------------------------------------------------------------------------------------
+
+  #tile(level: number, index: number): Promise<Uint8Array | null> {
+    return this.#read(tilePath(level, index), (done) => this.#store.readTile(level, index, done));
+  }
+
+  /** Null where the store holds nothing, or fails. */
+  #read<T>(
+    where: string,
+    read: (done: (error: Error | null, value?: T | null) => void) => void,
+  ): Promise<T | null> {
+    return new Promise((resolve) =>
+      read((error, value) => {
+        if (error !== null) this.#find('unreadable', where, error.message);
+        resolve(value ?? null);
+      }),
+    );
+  }
+
+  #findMissing(code: 'bundleMissing' | 'tileMissing', path: string): void {
+    if (this.#expect.isBeingFilled !== true) this.#find(code, path, 'the store does not hold it');
+  }
+
+  #find(code: LedgerFindingCode, where: string, detail: string): void {
+    if (this.#findings.length < MAX_FINDINGS) this.#findings.push({ code, where, detail });
+  }
+
+  #report(): LedgerReport {
+    const findings = this.#findings;
+    const damaged = findings.some(({ code }) => !INCOMPLETE.includes(code));
+    return {
+      verdict: damaged ? 'damaged' : findings.length > 0 ? 'incomplete' : 'intact',
+      head: { size: this.#edge.size, root: this.#edge.root() },
+      checkpoints: this.#checkpoints,
+      published: this.#published,
+      findings,
+    };
+  }
+}
+
+function split(tile: Uint8Array): Uint8Array[] {
+  return Array.from({ length: TILE_WIDTH }, (_, i) => tile.subarray(i * HASH_BYTES, (i + 1) * HASH_BYTES));
+}

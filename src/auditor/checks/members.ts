@@ -1,0 +1,192 @@
+/**
+ * The members and people of a cluster according to its log, followed leaf by leaf from the genesis: every change needs an
+ * order signed by a person who could give it at that time, every attestation enough signatures, and a recovery the keys
+ * of enough members. This tells whose
+ * signatures publish a checkpoint of any size.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap, CborValue } from '../../base/cbor.js';
+import { isMap } from '../../base/cbor-reader.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import {
+  appointedBy,
+  membershipTrust,
+  orderedMembership,
+  recoveredMembership,
+  type RecoveredBoundary,
+} from '../../verify/members/membership-chain.js';
+import { membershipHash, policyOfMembership, type Membership } from '../../verify/members/membership.js';
+import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
+import { personNamed, unconfirmed, type People } from '../../verify/members/people.js';
+import type { MemberSignature } from '../../verify/members/recovery.js';
+import { signedOrderIn } from './orders.js';
+
+/** From trees of more than `above` leaves on. */
+interface Period {
+  readonly above: LeafIndex;
+  readonly policy: CheckpointPolicy;
+}
+
+/** An order about members. It may come into force long after it was recorded. */
+interface RecordedOrder {
+  readonly order: SignedOrder;
+  /** For a recovery, the signatures of the members who allowed it; otherwise null. */
+  readonly allowed: readonly MemberSignature[] | null;
+  /** At the time of the order: its signer may have another key when it comes into force. */
+  readonly people: People;
+}
+
+export class MembersInLog {
+  readonly #clusterId: string;
+  #people: People;
+  readonly #orders = new Map<LeafIndex, RecordedOrder>();
+  readonly #recoveries: RecoveredBoundary[] = [];
+  readonly #periods: Period[];
+  #membership: Membership;
+  #isAttested = true;
+
+  constructor(genesis: Genesis) {
+    const { first, people } = membershipTrust(genesis);
+    this.#clusterId = genesis.clusterId;
+    this.#people = people;
+    this.#membership = first;
+    this.#periods = [{ above: -1, policy: policyOfMembership(this.#membership) }];
+  }
+
+  /** Whose signatures publish a checkpoint of this size, according to the leaves inspected so far. */
+  policyAt(size: number): CheckpointPolicy {
+    const period = this.#periods.findLast(({ above }) => above < size) ?? this.#periods[0];
+    return (period as Period).policy;
+  }
+
+  /** One for each membership whose signatures published checkpoints. */
+  get policies(): readonly CheckpointPolicy[] {
+    return this.#periods.map(({ policy }) => policy);
+  }
+
+  /** Whose signatures publish a checkpoint of the leaves inspected so far. */
+  get #policy(): CheckpointPolicy {
+    return (this.#periods.at(-1) as Period).policy;
+  }
+
+  /** After the leaves inspected so far. */
+  get people(): People {
+    return this.#people;
+  }
+
+  /** In force after the leaves inspected so far. */
+  get membership(): Membership {
+    return this.#membership;
+  }
+
+  /** Recoveries after the loss of a majority, oldest first. */
+  get recoveries(): readonly RecoveredBoundary[] {
+    return this.#recoveries;
+  }
+
+  /** @returns what is wrong with this record, or null; records of other types are ignored */
+  inspect(index: LeafIndex, type: string, record: CborMap): string | null {
+    switch (type) {
+      case 'membershipOrder':
+        return this.#order(index, record);
+      case 'membershipChanged':
+        return record.get('inForce') === true ? this.#change(index, record) : null;
+      case 'person':
+        return this.#person(record);
+      case 'recovery':
+        return this.#recovery(index, record);
+      case 'membershipAttested':
+        return this.#attest(index, record);
+      default:
+        return null;
+    }
+  }
+
+  #person(record: CborMap): string | null {
+    const order = signedOrderIn(record);
+    const by = order === null ? undefined : personNamed(this.#people, order.signer);
+    if (order === null || by === undefined || by.suspended || !isSignedBy(order, by.spki, nodeVerifier))
+      return 'an order about people was not signed by a person who could give it';
+    const made = appointedBy(order, this.#people, by, this.#clusterId);
+    if (!made.ok) return `an order about people is not valid: ${made.detail}`;
+    const name = record.get('name');
+    // Whether the log says so rightly is checked in ./approvals.ts.
+    const isDoubtful = record.get('unconfirmed') === true && typeof name === 'string';
+    this.#people = isDoubtful ? unconfirmed(made.people, name) : made.people;
+    return null;
+  }
+
+  #recovery(index: LeafIndex, record: CborMap): string | null {
+    const order = signedOrderIn(record);
+    const allowed = record.get('allowed');
+    if (order === null || !Array.isArray(allowed)) return 'the recovery cannot be read';
+    const signatures = allowed.flatMap((item: CborValue): MemberSignature[] => {
+      const node = isMap(item) ? item.get('node') : undefined;
+      const signature = isMap(item) ? item.get('signature') : undefined;
+      return typeof node === 'string' && isBytes(signature) ? [{ node, signature }] : [];
+    });
+    this.#orders.set(index, { order, allowed: signatures, people: this.#people });
+    return null;
+  }
+
+  /** The membership that results from an order, and whether it was a recovery. */
+  #madeBy({ order, allowed, people }: RecordedOrder): ReturnType<typeof recoveredMembership> {
+    const membership = this.#membership;
+    if (allowed !== null) {
+      const before = { membership, policy: this.#policy };
+      return recoveredMembership({ order, signatures: allowed }, before, people, nodeVerifier);
+    }
+    const made = orderedMembership(order, membership, people, nodeVerifier);
+    return made.ok ? { ...made, recovery: null } : made;
+  }
+
+  #order(index: LeafIndex, record: CborMap): string | null {
+    const order = signedOrderIn(record);
+    if (order === null) return 'the order about members cannot be read';
+    this.#orders.set(index, { order, allowed: null, people: this.#people });
+    return null;
+  }
+
+  #change(index: LeafIndex, record: CborMap): string | null {
+    const leaf = record.get('order');
+    const recorded = typeof leaf === 'number' ? this.#orders.get(leaf) : undefined;
+    if (recorded === undefined) return 'members changed without an order before it';
+    const made = this.#madeBy(recorded);
+    if (!made.ok) return `members changed by an order that is not valid: ${made.detail}`;
+    const hash = record.get('hash');
+    const { version } = made.membership;
+    if (
+      record.get('version') !== version ||
+      !isBytes(hash) ||
+      !equalBytes(hash, membershipHash(made.membership))
+    ) {
+      return `membership ${version} is not the one that the order makes`;
+    }
+    if (made.recovery === null && !this.#isAttested)
+      return 'members changed before their last change was attested';
+    // The lost members sign nothing any more: the keys that allowed the recovery take the place of their signatures.
+    const before = made.recovery === null ? this.#policy : null;
+    if (made.recovery !== null) this.#recoveries.push(made.recovery);
+    this.#isAttested = false;
+    this.#membership = made.membership;
+    this.#periods.push({ above: index, policy: policyOfMembership(made.membership, before) });
+    return null;
+  }
+
+  #attest(index: LeafIndex, record: CborMap): string | null {
+    const note = record.get('note');
+    if (!isBytes(note) || this.#isAttested) return 'a checkpoint attests no change of the members';
+    const verdict = verifyCheckpoint(note, this.#policy, nodeVerifier);
+    if (!verdict.ok) return `the change of the members is not attested: ${verdict.reasons.join(', ')}`;
+    this.#isAttested = true;
+    this.#periods.push({ above: index, policy: policyOfMembership(this.#membership) });
+    return null;
+  }
+}
+
+const isBytes = (value: unknown): value is Uint8Array => value instanceof Uint8Array;

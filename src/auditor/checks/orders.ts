@@ -1,0 +1,237 @@
+/**
+ * What people ordered, according to the log: each such record carries a statement, signed by a person who could give the order at
+ * that time, and agrees with it. So stolen keys of nodes are not enough to order anything, even where the log is trimmed and cannot be
+ * replayed. What orders about members and people lead to is checked in ./members.ts.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { ClusterPolicy } from '../../authority/model.js';
+import {
+  mayOrder,
+  orderIn,
+  orderNames,
+  recordOf,
+  recordTypeOf,
+  type Order,
+  type OrderStatement,
+} from '../../authority/orders/index.js';
+import { changePolicy, encodePolicy, policyOfGenesis, type PolicyChange } from '../../authority/policy.js';
+import { MAX_LIFE } from '../../authority/approval/signed-orders.js';
+import { OLDEST_VERSION } from '../../authority/state.js';
+import { integerOf } from '../../verify/log/audit-records.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { encode, type CborInput, type CborMap, type CborValue } from '../../base/cbor.js';
+import { isMap, parse } from '../../base/cbor-reader.js';
+import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
+import { personNamed, type People, type Person } from '../../verify/members/people.js';
+import { ApprovalsInLog, faultOfSignatures, type Moment } from './approvals.js';
+import { isOfHold } from './recoveries.js';
+import { ServiceInLog } from './interruptions.js';
+
+const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
+
+/** A registration, or its proposal. Its statement names the client and is therefore a detached body. */
+interface Registration {
+  readonly leaf: LeafIndex;
+  readonly type: string;
+  readonly record: CborMap;
+  readonly moment: Moment;
+}
+
+export class OrdersInLog {
+  readonly #clusterId: string;
+  /** By the hash (hex) of the detached statement. */
+  readonly #registrations = new Map<string, Registration>();
+
+  /** Hashes of the statements that were carried out. */
+  readonly #spent = new Set<string>();
+  readonly #approvals = new ApprovalsInLog();
+  readonly #service = new ServiceInLog();
+  #policy: ClusterPolicy;
+  #version: number;
+  #lastKey: { readonly leaf: LeafIndex; readonly record: CborMap } | null = null;
+
+  constructor({ clusterId, policy, lab, stateMachineVersion }: Genesis) {
+    this.#clusterId = clusterId;
+    this.#version = stateMachineVersion ?? OLDEST_VERSION;
+    this.#policy = policyOfGenesis(policy, lab);
+  }
+
+  /** @param people before this record @returns what is wrong with it, or null */
+  inspect(leaf: LeafIndex, type: string, record: CborMap, people: People): string | null {
+    const isOfService = this.#service.follow(leaf, type, record);
+    if (isOfService !== null) return isOfService.fault;
+    // Checked in ./recoveries.ts: such a record follows from a recovery, or from the order before it.
+    if (isOfHold(type, record)) return null;
+    if (type === 'recovery' && this.#version >= 7) this.#approvals.overtakeAll();
+    const approvals = this.#version < 6 ? null : (this.#policy.approvals ?? null);
+    const moment = this.#approvals.momentOf(record, people, approvals);
+    if (type === 'orderLapsed') return this.#approvals.lapse(record, moment);
+    if (type === 'orderProposed') return this.#proposal(leaf, record, moment);
+    if (type === 'registration') return this.#registration({ leaf, type, record, moment });
+    if (type === 'credential' && record.has('extends')) return this.#sameKeyElsewhere(record);
+    if (type === 'credential') this.#lastKey = { leaf, record };
+    return orderTypes.has(type) ? this.#judge(type, record, undefined, moment) : null;
+  }
+
+  #proposal(leaf: LeafIndex, record: CborMap, moment: Moment): string | null {
+    if (record.has('statementHash')) {
+      const fault = this.#registration({ leaf, type: 'orderProposed', record, moment });
+      return fault ?? this.#approvals.propose(leaf, record, null);
+    }
+    const said = this.#signedIn('orderProposed', record, undefined, moment.people);
+    if (typeof said === 'string') return said;
+    return faultOfProposal(record, said) ?? this.#approvals.propose(leaf, record, said.order);
+  }
+
+  /** One order refuses a stolen key for every device that has it. Its first record holds the order, and these follow at once. */
+  #sameKeyElsewhere(record: CborMap): string | null {
+    const first = this.#lastKey;
+    const repeats = ['index', 'change', 'spki', 'reason'] as const;
+    return first !== null &&
+      first.leaf === record.get('extends') &&
+      record.get('change') === 'compromised' &&
+      repeats.every((field) => isSame(record.get(field), first.record.get(field)))
+      ? null
+      : 'the credential of another device was refused without an order';
+  }
+
+  #registration(registration: Registration): string | null {
+    const hash = registration.record.get('statementHash');
+    if (!(hash instanceof Uint8Array) || hash.length !== 32) return 'the registration names no statement';
+    const name = hexOf(hash);
+    if (this.#registrations.has(name)) return 'two registrations rest on one statement';
+    this.#registrations.set(name, registration);
+    return null;
+  }
+
+  /** Checks a detached body. @param hash in hexadecimal @returns the registration that it contradicts, and how; or null */
+  inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
+    const registration = this.#registrations.get(hash);
+    if (registration === undefined) return null;
+    const { leaf, type, record, moment } = registration;
+    const detail =
+      type === 'registration'
+        ? this.#judge(type, record, body, moment)
+        : faultOfProposal(record, this.#signedIn(type, record, body, moment.people));
+    return detail === null ? null : { leaf, detail };
+  }
+
+  /** The order that a record carries, if somebody signed it who could give it then; otherwise what is wrong. */
+  #signedIn(
+    type: string,
+    record: CborMap,
+    statement: Uint8Array | undefined,
+    people: People,
+  ): SignedStatement | string {
+    const order = signedOrderIn(record, statement);
+    const signer = order === null ? undefined : personNamed(people, order.signer);
+    if (order === null || signer === undefined || !maySign(signer, type)) {
+      return `the signer of the ${type} could not give orders at that time`;
+    }
+    if (!isSignedBy(order, signer.spki, nodeVerifier)) return `${signer.name} did not sign the ${type}`;
+    const read = parse(() => orderIn(order.statement));
+    if (!read.ok || read.value.cluster !== this.#clusterId)
+      return `the order that ${signer.name} signed for the ${type} is not for this cluster`;
+    if (!mayOrder(signer.role, read.value.order.command))
+      return `the role of ${signer.name} does not allow the ${type}`;
+    return { ...read.value, signer, statement: order.statement };
+  }
+
+  #judge(type: string, record: CborMap, detached: Uint8Array | undefined, moment: Moment): string | null {
+    const read = this.#signedIn(type, record, detached, moment.people);
+    if (typeof read === 'string') return read;
+    const { order: said, signer, statement } = read;
+    const expected = recordOf(said, read.nonce);
+    if (expected.type !== type) return `${signer.name} ordered ${said.command}, but the log says ${type}`;
+    const other = Object.entries(expected.fields).find(([field, value]) => !isSame(record.get(field), value));
+    if (other !== undefined) return `the field ${other[0]} of the ${type} is not what ${signer.name} ordered`;
+    if (said.command === 'setClusterPolicy' && !this.#followsPolicy(record, said.change))
+      return `the policy is not the one that ${signer.name} ordered`;
+    if (said.command === 'raiseVersion') this.#version = said.version;
+    const expires = moment.proposal === null || 'waiting' in said ? read.expires : moment.proposal.until;
+    const fault =
+      faultOfSignatures(record, said, statement, signer.name, moment) ??
+      this.#spend(type, statement, expires, record) ??
+      ('waiting' in said ? this.#vote(record, said, signer, moment) : null);
+    this.#approvals.follow(said);
+    return fault;
+  }
+
+  #vote(
+    record: CborMap,
+    { command, waiting }: Order<'approveOrder' | 'rejectOrder' | 'withdrawOrder'>,
+    by: Person,
+    moment: Moment,
+  ): string | null {
+    const votes = { approveOrder: 'approved', rejectOrder: 'rejected', withdrawOrder: 'withdrawn' } as const;
+    return this.#approvals.vote(record, by, votes[command], waiting, moment);
+  }
+
+  /** The record holds the whole policy, the order only the changes. */
+  #followsPolicy(record: CborMap, change: PolicyChange): boolean {
+    this.#policy = changePolicy(this.#policy, change);
+    return isSame(record.get('policy'), encodePolicy(this.#policy));
+  }
+
+  /** An order takes effect once, and before it expires. */
+  #spend(type: string, statement: Uint8Array, expires: bigint, record: CborMap): string | null {
+    if (!wasInTime(type, expires, record)) return `the ${type} rests on an order that had expired`;
+    const digest = hexOf(sha256(statement));
+    // A node had carried the order out before it was committed, and says so afterwards.
+    const isDatedBack = type === 'stopOrder' && record.has('extends') && record.has('happened');
+    if (this.#spent.has(digest) && !isDatedBack)
+      return `the ${type} rests on an order that was carried out before`;
+    this.#spent.add(digest);
+    return null;
+  }
+}
+
+/** An order with who signed it, and the bytes that were signed. */
+interface SignedStatement extends OrderStatement {
+  readonly signer: Person;
+  readonly statement: Uint8Array;
+}
+
+/** @param said the order that was proposed, or why nobody could propose it */
+function faultOfProposal(record: CborMap, said: SignedStatement | string): string | null {
+  if (typeof said === 'string') return said;
+  const { order, statement, signer, expires } = said;
+  const time = integerOf(record.get('time'));
+  if (!isSame(record.get('waiting'), sha256(statement)) || record.get('command') !== order.command)
+    return `the proposed order is not the one that ${signer.name} signed`;
+  return time !== null && time < expires ? null : `${signer.name} proposed an order that had expired`;
+}
+
+/** Only a stop order may take effect before it is recorded: in other records the field `happened` has no meaning. */
+function wasInTime(type: string, expires: bigint, record: CborMap): boolean {
+  const time = integerOf(record.get('time'));
+  const happened = type === 'stopOrder' ? record.get('happened') : undefined;
+  if (time === null) return false;
+  if (happened === undefined) return time < expires;
+  const earliest = isMap(happened) ? integerOf(happened.get('earliest')) : null;
+  return earliest !== null && earliest < expires && time < expires + MAX_LIFE;
+}
+
+/** Whoever was suspended by one signature where more are asked still votes. */
+const maySign = ({ suspended, unconfirmed }: Person, type: string): boolean =>
+  !suspended || (unconfirmed === true && type === 'orderVote');
+
+/** The signed order that a record carries, or null. @param statement if it is a detached body */
+export function signedOrderIn(
+  record: CborMap,
+  statement: CborValue | undefined = record.get('statement'),
+): SignedOrder | null {
+  const signature = record.get('signature');
+  const signer = record.get('signer');
+  const algorithm = record.get('algorithm');
+  if (!(statement instanceof Uint8Array) || !(signature instanceof Uint8Array)) return null;
+  if (typeof signer !== 'string' || typeof algorithm !== 'string') return null;
+  return { statement, signature, signer, algorithm };
+}
+
+/** Undefined: the field is absent. */
+const isSame = (a: CborInput | undefined, b: CborInput | undefined): boolean =>
+  a === undefined || b === undefined ? a === b : equalBytes(encode(a), encode(b));

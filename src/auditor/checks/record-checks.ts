@@ -1,0 +1,336 @@
+/**
+ * What a whole log must satisfy beyond its hashes, checked leaf by leaf in order: it begins with the birth from the
+ * trusted genesis, every record can be read, every certificate verifies and belongs to an earlier measurement, the
+ * audited device signed its readings, every order is signed by a person who could give it, and each device's audits are
+ * numbered 1…n with a gap only at a recovery, and each that passed has one certificate or voiding by its deadline.
+ *
+ * Memory grows with the number of devices and of audits under way, not with the log.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { birthAuthority } from '../../authority/authority.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import {
+  integerOf,
+  readCertificateRecord,
+  readMeasurementRecord,
+  type MeasurementRecord,
+} from '../../verify/log/audit-records.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { isMap, orNull } from '../../base/cbor-reader.js';
+import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
+import { statesMeasurement } from '../../verify/certificate/bundle.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
+import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { leafHash } from '../../verify/log/merkle.js';
+import type { RecoveredBoundary } from '../../verify/members/membership-chain.js';
+import { verifyStatement } from '../../verify/certificate/signed-statement.js';
+import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
+import { DevicesInLog } from './devices.js';
+import { DoubtChecks, type LeafFault } from './doubts.js';
+import { IssuersInLog } from './issuers.js';
+import { MembersInLog } from './members.js';
+import { StandingsInLog } from './standings.js';
+import { OrdersInLog } from './orders.js';
+import { RecoveriesInLog } from './recoveries.js';
+import { RegisterInLog } from './register.js';
+import { rememberingVerifier } from '../../base/known-signatures.js';
+import { bodyFields } from '../record-view.js';
+
+/** Totals for the report. */
+export interface RecordCounts {
+  readonly records: number;
+  readonly byType: Readonly<Record<string, number>>;
+  readonly certificates: number;
+  readonly devices: number;
+  /** Cluster time of the first and of the last record that has one; null if none has. */
+  readonly period: { readonly from: TaiNs; readonly to: TaiNs } | null;
+  /** Recoveries after the loss of a majority: boundaries between incarnations of the cluster, oldest first. */
+  readonly recoveries: readonly RecoveredBoundary[];
+  /** Records that need an explanation, the first hundred. */
+  readonly alarming: readonly AlarmingRecord[];
+}
+
+export interface AlarmingRecord {
+  readonly leaf: LeafIndex;
+  readonly type: string;
+  /** Who recorded it. */
+  readonly node: string;
+}
+
+/** A healthy cluster has none of them: nodes disagreed about the log, or consensus and orders disagreed about the members. */
+const alarming: ReadonlySet<string> = new Set(['forkEvidence', 'diverged', 'membershipAnomaly']);
+const MAX_ALARMING = 100;
+
+/** Limit of what is remembered, at some hundred bytes each. */
+const MAX_BODIES = 100_000;
+
+interface OpenAudit {
+  readonly leaf: LeafIndex;
+  readonly record: MeasurementRecord;
+  readonly hash: Uint8Array;
+  /** The cluster voids it before it carries out any entry of this time or later. */
+  readonly deadline: bigint;
+}
+
+export class RecordChecks {
+  readonly #genesis: Genesis;
+  readonly #first: Uint8Array;
+  readonly #byType = new Map<string, number>();
+  readonly #sequences = new Map<string, number>();
+  /** Measurements without certificate or voiding so far, by device and sequence. */
+  readonly #open = new Map<string, OpenAudit>();
+  readonly #bodies = new Map<string, LeafIndex>();
+  readonly #erasable = new Set<string>();
+  #furtherBodies = 0;
+  readonly #members: MembersInLog;
+  readonly #devices: DevicesInLog;
+  readonly #standings: StandingsInLog;
+  readonly #orders: OrdersInLog;
+  readonly #recoveries: RecoveriesInLog;
+  readonly #doubts: DoubtChecks;
+  readonly #register = new RegisterInLog();
+  readonly #issuers = new IssuersInLog();
+  readonly #alarming: AlarmingRecord[] = [];
+  readonly #certificateVerifier: SignatureVerifier;
+  /** No leaf was missing so far. One may have held what later ones rest on: a key, an order, a measurement. */
+  #isWhole = true;
+  /** The log entry of the last record, and its cluster time. */
+  #entry = { index: 0, time: 0n };
+  /** Cluster time of the entry before it: all records of that one are known. */
+  #settled = 0n;
+  #period: RecordCounts['period'] = null;
+  #records = 0;
+  #certificates = 0;
+
+  constructor(genesis: Genesis) {
+    this.#genesis = genesis;
+    this.#members = new MembersInLog(genesis);
+    this.#devices = new DevicesInLog(genesis);
+    this.#standings = new StandingsInLog(genesis);
+    this.#orders = new OrdersInLog(genesis);
+    this.#recoveries = new RecoveriesInLog(genesis);
+    this.#doubts = new DoubtChecks(genesis);
+    this.#certificateVerifier = rememberingVerifier(nodeVerifier);
+    const { leaves } = birthAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
+    this.#first = leaves[0] as Uint8Array;
+  }
+
+  get counts(): RecordCounts {
+    return {
+      records: this.#records,
+      byType: Object.fromEntries([...this.#byType].sort(([a], [b]) => (a < b ? -1 : 1))),
+      certificates: this.#certificates,
+      devices: this.#sequences.size,
+      period: this.#period,
+      recoveries: this.#members.recoveries,
+      alarming: this.#alarming,
+    };
+  }
+
+  /** Hashes (hex) of detached bodies that records name, with the leaf that names them. */
+  get bodies(): ReadonlyMap<string, LeafIndex> {
+    return this.#bodies;
+  }
+
+  /** Records whose bodies are not among them, because the limit was reached. */
+  get furtherBodies(): number {
+    return this.#furtherBodies;
+  }
+
+  /** @returns what is wrong with this leaf, or null. Call it in the order of the log, without the missing leaves. */
+  inspect(index: LeafIndex, leaf: Uint8Array): string | null {
+    this.#records += 1;
+    this.#isWhole = this.#records === index + 1;
+    if (index === 0 && !equalBytes(leaf, this.#first))
+      return 'the log does not begin with the trusted genesis';
+    const map = recordOf(leaf);
+    const type = map?.get('type');
+    if (map === null || typeof type !== 'string') return 'it is not a record';
+    this.#byType.set(type, (this.#byType.get(type) ?? 0) + 1);
+    this.#note(index, type, map);
+    for (const field of bodyFields) this.#noteBody(index, map.get(field));
+    this.#followErasures(type, map);
+    const overdue = this.#isWhole ? this.#overdue(map) : null;
+    const signed = this.#isWhole ? this.#signed(index, type, map) : null;
+    const doubted = this.#isWhole ? this.#doubts.inspect(index, leaf, map) : null;
+    return this.#audited(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
+  }
+
+  /** An audit that has no outcome though its deadline has passed. */
+  #overdue(map: CborMap): string | null {
+    const [index, time] = [map.get('index'), integerOf(map.get('time'))];
+    if (typeof index !== 'number' || time === null) return null;
+    if (index !== this.#entry.index) this.#settled = this.#entry.time;
+    this.#entry = { index, time };
+    for (const [key, { leaf, record, deadline }] of this.#open) {
+      if (deadline > this.#settled) continue;
+      this.#open.delete(key);
+      return `audit ${record.sequence} of ${record.device} (leaf ${leaf}) has no outcome, and its deadline has passed`;
+    }
+    return null;
+  }
+
+  #signed(index: LeafIndex, type: string, map: CborMap): string | null {
+    const standing = this.#standings.inspect(type, map);
+    const recovery = this.#recoveries.inspect(index, type, map);
+    this.#issuers.inspect(type, map);
+    return (
+      this.#orders.inspect(index, type, map, this.#members.people) ??
+      this.#devices.inspect(type, map) ??
+      this.#register.inspect(index, type, map) ??
+      recovery ??
+      standing
+    );
+  }
+
+  /** Checks a detached body that was read. @returns the leaf that it contradicts, and how; or null */
+  inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
+    return this.#orders.inspectBody(hash, body) ?? this.#doubts.inspectBody(hash, body);
+  }
+
+  /** What shows only after all records and all bodies were inspected. */
+  finalFaults(): readonly LeafFault[] {
+    return this.#isWhole ? this.#doubts.faults() : [];
+  }
+
+  #audited(index: LeafIndex, leaf: Uint8Array, type: string, map: CborMap): string | null {
+    switch (type) {
+      case 'measurement':
+        return this.#measurement(index, leaf, map);
+      case 'certificate':
+        return this.#certificate(index, leaf);
+      case 'voided':
+        return this.#voided(map);
+      default:
+        return this.#membersChanged(index, type, map);
+    }
+  }
+
+  #membersChanged(index: LeafIndex, type: string, map: CborMap): string | null {
+    const fault = this.#members.inspect(index, type, map);
+    return this.#isWhole ? fault : null;
+  }
+
+  /** Whose signatures publish a checkpoint of this size, according to the leaves inspected so far. */
+  policyAt(size: number): CheckpointPolicy {
+    return this.#members.policyAt(size);
+  }
+
+  /** One for each membership whose signatures published checkpoints of this log. */
+  get policies(): readonly CheckpointPolicy[] {
+    return this.#members.policies;
+  }
+
+  #note(leaf: LeafIndex, type: string, map: CborMap): void {
+    const [time, node] = [integerOf(map.get('time')), map.get('node')];
+    if (time !== null && time > 0n) {
+      const to = taiNs(time);
+      this.#period = { from: this.#period?.from ?? to, to };
+    }
+    if (alarming.has(type)) this.#alarm({ leaf, type, node: typeof node === 'string' ? node : '' });
+  }
+
+  /** Nothing but names and contacts may be missing for that reason. */
+  #followErasures(type: string, map: CborMap): void {
+    const [details, erased] = [map.get('details'), map.get('bodies')];
+    if (type === 'subscriber' && details instanceof Uint8Array) this.#erasable.add(hexOf(details));
+    if (type !== 'subscriberErased' || !Array.isArray(erased)) return;
+    for (const hash of erased)
+      if (hash instanceof Uint8Array && this.#erasable.delete(hexOf(hash))) this.#bodies.delete(hexOf(hash));
+  }
+
+  #noteBody(index: LeafIndex, hash: CborValue | undefined): void {
+    if (!(hash instanceof Uint8Array) || hash.length !== 32) return;
+    if (this.#bodies.size < MAX_BODIES) this.#bodies.set(Buffer.from(hash).toString('hex'), index);
+    else this.#furtherBodies += 1;
+  }
+
+  #measurement(index: LeafIndex, leaf: Uint8Array, map: CborMap): string | null {
+    const record = readMeasurementRecord(leaf);
+    const deadline = deadlineIn(map);
+    if (record === null || deadline === null) return 'the measurement record cannot be read';
+    const last = this.#sequences.get(record.device) ?? 0;
+    const expected = this.#recoveries.nextAudit(last);
+    this.#sequences.set(record.device, record.sequence);
+    if (record.sequence < expected || (this.#isWhole && record.sequence > expected)) {
+      return `audit ${record.sequence} of ${record.device} follows audit ${last}`;
+    }
+    // A failed or inconclusive audit ends with this record.
+    if (record.judgement.verdict === 'pass') {
+      const hash = leafHash(leaf);
+      this.#open.set(keyOf(record.device, record.sequence), { leaf: index, record, hash, deadline });
+    }
+    return null;
+  }
+
+  #certificate(index: LeafIndex, leaf: Uint8Array): string | null {
+    const record = readCertificateRecord(leaf);
+    if (record === null) return 'the certificate record cannot be read';
+    const key = keyOf(record.device, record.sequence);
+    const measured = this.#open.get(key);
+    this.#open.delete(key);
+    const isMissing = measured === undefined && !this.#isWhole;
+    if (!isMissing && measured?.leaf !== record.measurement) {
+      return `the certificate of audit ${record.sequence} of ${record.device} has no measurement before it, or the audit had ended already`;
+    }
+    const { trustAnchors, clusterId } = this.#genesis;
+    const verified = verifyStatement(record.der, { trustAnchors, clusterId }, this.#certificateVerifier);
+    if (!verified.ok) return `the certificate does not verify: ${verified.code}: ${verified.message}`;
+    const fault = measured === undefined ? null : contradiction(verified.statement, measured);
+    if (fault !== null) return fault;
+    const { node } = verified.statement.auditor;
+    const signed = this.#isWhole
+      ? this.#issuers.faultOf(node, verified.signer, this.#members.membership)
+      : null;
+    if (signed !== null) return signed;
+    this.#date(index, verified.statement, measured?.record.time ?? null);
+    this.#certificates += 1;
+    return null;
+  }
+
+  /** Not damage: after a false reference has taken cluster time ahead, honest measurements look backdated too. */
+  #date(leaf: LeafIndex, { measuredAt, auditor }: TimeAuditStatement, recorded: bigint | null): void {
+    if (recorded !== null && measuredAt.earliest < recorded - DATING_TOLERANCE)
+      this.#alarm({ leaf, type: 'certificate dated long before its record', node: auditor.node });
+  }
+
+  #alarm(record: AlarmingRecord): void {
+    if (this.#alarming.length < MAX_ALARMING) this.#alarming.push(record);
+  }
+
+  #voided(map: CborMap): string | null {
+    const device = map.get('device');
+    const sequence = map.get('sequence');
+    if (typeof device !== 'string' || typeof sequence !== 'number') return 'the voiding cannot be read';
+    const found = this.#open.delete(keyOf(device, sequence));
+    return found || !this.#isWhole
+      ? null
+      : `audit ${sequence} of ${device} was voided without being under way`;
+  }
+}
+
+/** Until when a measurement must have an outcome; null if its record does not say that. */
+function deadlineIn(measurement: CborMap): bigint | null {
+  const [time, policy] = [integerOf(measurement.get('time')), measurement.get('policy')];
+  const voidAfter = policy !== undefined && isMap(policy) ? integerOf(policy.get('voidAfter')) : null;
+  return time === null || voidAfter === null ? null : time + voidAfter;
+}
+
+/** How a certificate differs from the measurement that it is about, or null. */
+function contradiction(statement: TimeAuditStatement, { leaf, hash, record }: OpenAudit): string | null {
+  const { serial, measurementLeafHash } = statement;
+  if (serial !== leaf || !equalBytes(measurementLeafHash, hash))
+    return 'the certificate was made from another measurement record';
+  return statesMeasurement(statement, record) ? null : 'the certificate contradicts its measurement record';
+}
+
+const keyOf = (device: string, sequence: number): string => `${device}/${sequence}`;
+
+function recordOf(leaf: Uint8Array): CborMap | null {
+  const value = orNull(() => decode(leaf));
+  return value !== null && isMap(value) ? value : null;
+}

@@ -1,0 +1,137 @@
+/**
+ * What a recovery must do from state machine version 7 on, according to the log: it holds every device, a hold ends only by an order that
+ * names the device, and the numbers of audits jump no further than the time of the recovery allows. The signatures of the recovery are
+ * checked in ./members.ts, those of a release in ./orders.ts.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { firstAuditAt, nextAudit } from '../../authority/recovery/numbers.js';
+import type { CborMap, CborValue } from '../../base/cbor.js';
+import { integerOf } from '../../verify/log/audit-records.js';
+import type { Genesis } from '../../verify/genesis.js';
+
+/** Whether this record is the stop that stands for a hold, or its end. Nobody signs those. */
+export const isOfHold = (type: string, record: CborMap): boolean =>
+  (type === 'stopOrder' || type === 'stopRelease') && record.has('recovery');
+
+type Field = CborValue | undefined;
+
+export class RecoveriesInLog {
+  readonly #createdAt: bigint;
+  #version: number;
+  readonly #recoveries: { readonly leaf: LeafIndex; readonly firstAudit: number }[] = [];
+  readonly #devices = new Set<Field>();
+  readonly #held = new Set<Field>();
+  /** By device: whether the stop that stands is that of a hold. */
+  readonly #stops = new Map<Field, boolean>();
+  /** The devices whose hold the last order ended, and its log entry. */
+  #released: { readonly entry: Field; readonly devices: ReadonlySet<Field> } | null = null;
+  /** The log entry that holds devices, while its records may still be incomplete. */
+  #holding: Field = undefined;
+  /** No hold has been released since the newest recovery, so new devices are held as well. */
+  #isUnconfirmed = false;
+
+  constructor({ createdAt, stateMachineVersion = 1 }: Genesis) {
+    this.#createdAt = createdAt;
+    this.#version = stateMachineVersion;
+  }
+
+  /** The number that the audit after `last` must have. */
+  nextAudit(last: number): number {
+    return nextAudit(this.#recoveries, last);
+  }
+
+  /** Only in a log without missing leaves. @returns what is wrong with this record, or null */
+  inspect(leaf: LeafIndex, type: string, record: CborMap): string | null {
+    const incomplete = this.#faultOfHolding(record);
+    return this.#follow(leaf, type, record) ?? incomplete;
+  }
+
+  #follow(leaf: LeafIndex, type: string, record: CborMap): string | null {
+    const device = record.get('device');
+    switch (type) {
+      case 'versionRaised':
+        this.#version = Number(record.get('version'));
+        return null;
+      case 'registration':
+        this.#devices.add(device);
+        if (this.#isUnconfirmed) this.#hold([device], record);
+        return null;
+      case 'deregistration':
+        this.#devices.delete(device);
+        this.#stops.delete(device);
+        return this.#held.delete(device)
+          ? 'a device was deregistered while it was held after a recovery'
+          : null;
+      case 'recovery':
+        return this.#version < 7 ? null : this.#recovery(leaf, record);
+      case 'holdRelease':
+        return this.#holdRelease(record);
+      case 'stopOrder':
+        return this.#stop(device, record);
+      case 'stopRelease':
+        return this.#stopRelease(device, record);
+      case 'certificate':
+        return this.#held.has(device) ? 'a device was certified while it was held after a recovery' : null;
+      default:
+        return null;
+    }
+  }
+
+  #recovery(leaf: LeafIndex, record: CborMap): string | null {
+    const [at, firstAudit] = [integerOf(record.get('at')), record.get('firstAudit')];
+    if (at === null || typeof firstAudit !== 'number')
+      return 'the recovery does not say how audits are numbered after it';
+    const before = this.#recoveries.at(-1)?.firstAudit ?? 0;
+    this.#recoveries.push({ leaf, firstAudit });
+    this.#hold(this.#devices, record);
+    this.#isUnconfirmed = true;
+    const isAllowed =
+      firstAudit >= before && firstAudit <= Math.max(before, firstAuditAt(at - this.#createdAt));
+    return isAllowed ? null : 'the numbers of audits do not jump as the time of the recovery says';
+  }
+
+  #hold(devices: Iterable<Field>, record: CborMap): void {
+    for (const device of devices) this.#held.add(device);
+    this.#holding = record.get('index');
+  }
+
+  /** Asked at the first record after the entry that held devices. */
+  #faultOfHolding(record: CborMap): string | null {
+    if (this.#holding === undefined || record.get('index') === this.#holding) return null;
+    this.#holding = undefined;
+    const isComplete = [...this.#held].every((device) => this.#stops.has(device));
+    return isComplete ? null : 'the recovery before this record did not stop every device';
+  }
+
+  #holdRelease(record: CborMap): string | null {
+    const devices = record.get('devices');
+    if (!Array.isArray(devices)) return 'the release of a hold names no devices';
+    const named = new Set<Field>(devices);
+    for (const device of named) this.#held.delete(device);
+    this.#isUnconfirmed = false;
+    this.#released = { entry: record.get('index'), devices: named };
+    return null;
+  }
+
+  #stop(device: Field, record: CborMap): string | null {
+    // A stop that is only dated back leaves the device as it stands.
+    if (record.has('extends')) return null;
+    const isHold = record.has('recovery');
+    this.#stops.set(device, isHold);
+    const newest = this.#recoveries.at(-1);
+    const isDue = newest?.leaf === record.get('recovery') && this.#holding === record.get('index');
+    return !isHold || isDue ? null : 'a device was held without a recovery';
+  }
+
+  #stopRelease(device: Field, record: CborMap): string | null {
+    const wasHold = this.#stops.get(device) === true;
+    this.#stops.delete(device);
+    if (this.#held.has(device)) return 'a device was released while it was held after a recovery';
+    if (!record.has('recovery')) return null;
+    const order = this.#released;
+    return wasHold && order?.entry === record.get('index') && order?.devices.has(device) === true
+      ? null
+      : 'a stop was ended as a hold, but it was none, or no order released the device';
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * The register according to the log: entries are numbered without a gap, and each step goes on from the last one. So nobody can take an
+ * entry out of the register, or leave out a step, without an auditor noticing. That people signed the steps, ./orders.ts checks.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { CborMap } from '../../base/cbor.js';
+
+export class RegisterInLog {
+  /** Number of the newest entry. */
+  #last = 0;
+  /** The record of the last step of each entry that is open. */
+  readonly #open = new Map<number, LeafIndex>();
+
+  /** @returns what is wrong with this record, or null */
+  inspect(leaf: LeafIndex, type: string, record: CborMap): string | null {
+    switch (type) {
+      case 'incident':
+        return this.#opened(leaf, record.get('entry'), 1);
+      case 'entryOpened': {
+        const entries = record.get('entries');
+        return this.#opened(leaf, record.get('first'), Array.isArray(entries) ? entries.length : 0);
+      }
+      case 'entryChanged':
+      case 'entryClosed':
+        return this.#step(leaf, record, type === 'entryClosed');
+      default:
+        return null;
+    }
+  }
+
+  #opened(leaf: LeafIndex, first: unknown, count: number): string | null {
+    const expected = this.#last + 1;
+    for (let n = 0; n < count; n++) this.#open.set(expected + n, leaf);
+    this.#last += count;
+    return first === expected && count > 0
+      ? null
+      : `the register goes on with entry ${expected}, not ${String(first)}`;
+  }
+
+  #step(leaf: LeafIndex, record: CborMap, isLast: boolean): string | null {
+    const entry = record.get('entry');
+    if (typeof entry !== 'number') return 'a step names no entry of the register';
+    const before = this.#open.get(entry);
+    if (before === undefined) return `entry ${entry} of the register was not open`;
+    if (isLast) this.#open.delete(entry);
+    else this.#open.set(entry, leaf);
+    return record.get('after') === before
+      ? null
+      : `a step of entry ${entry} does not go on from the last one`;
+  }
+}

@@ -1,0 +1,258 @@
+/**
+ * The consensus log replayed through the state machine that made the records. Log and ledger must tell one history: every
+ * stored leaf is made again, the image's state is reproduced byte for byte, and every tree that this
+ * node cosigned or that was published is reached.
+ *
+ * It begins with the birth of the cluster or, if the log was trimmed, with the snapshot that the node kept for others. That is
+ * trusted because of the record of its digest, which the replay must make again at a published position.
+ *
+ * Commits are not written down at once: the commit index in the log is a lower bound. Entries beyond it
+ * are replayed only as far as a stored, cosigned or published tree shows that they were.
+ */
+
+import type { RecordedState } from '../../audit/kept-snapshot.js';
+import type { LedgerImage, LedgerStore, WitnessState } from '../../audit/storage.js';
+import { TreeEdge } from '../../audit/tree.js';
+import type { TreeHead } from '../../audit/types.js';
+import type { Authority } from '../../authority/api.js';
+import { birthAuthority, restoreAuthority } from '../../authority/authority.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import { applicable } from '../../raft/configuration.js';
+import { readStateDigestRecord } from '../../verify/log/audit-records.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { leafHash } from '../../verify/log/merkle.js';
+import { damage, gap, type AuditFinding } from '../audit-report.js';
+import { outlineOf, readEntries, type ConsensusLog, type LogEntry } from '../offline/consensus-log.js';
+
+export interface ReplayOptions {
+  readonly log: ConsensusLog;
+  readonly store: Pick<LedgerStore, 'readCheckpoint'>;
+  readonly genesis: Genesis;
+  /** The tree that the ledger's own leaves make. */
+  readonly stored: TreeHead;
+  readonly witness: WitnessState | null;
+  readonly image: LedgerImage | null;
+  /** The snapshot that the node kept for others. */
+  readonly kept: RecordedState | null;
+  /** Size of the newest verified checkpoint. */
+  readonly published: number;
+  /** Called for every leaf that the log makes, in order. */
+  readonly leaf: (index: number, leaf: Uint8Array) => void;
+}
+
+export interface Replayed {
+  readonly head: TreeHead;
+  /** Last entry before the replay, because the log was trimmed; 0: replayed from the birth. */
+  readonly beganAfter: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly findings: readonly AuditFinding[];
+  /** Hashes (hex) of bodies made after the image, which the ledger may not have written yet. */
+  readonly unwrittenBodies: ReadonlySet<string>;
+}
+
+interface Target extends TreeHead {
+  readonly what: string;
+  readonly code: string;
+}
+
+/** @throws StoreError when the log cannot be read */
+export async function replayLog(options: ReplayOptions): Promise<Replayed> {
+  const { hardState, firstIndex, lastIndex } = await outlineOf(options.log);
+  const beginning = firstIndex === 1 ? birth(options.genesis) : keptBeginning(options, firstIndex);
+  if ('code' in beginning) return notReplayed(options.stored, firstIndex - 1, lastIndex, beginning);
+  const replay = new Replay(options, beginning, await targetsOf(options));
+  const mustApply = Math.max(hardState.commit, options.image?.appliedIndex ?? 0);
+  while (replay.appliedIndex < lastIndex && (replay.appliedIndex < mustApply || replay.isShort)) {
+    for (const entry of await readEntries(options.log, replay.appliedIndex + 1, lastIndex)) {
+      if (replay.appliedIndex >= mustApply && !replay.isShort) break;
+      replay.apply(entry);
+    }
+  }
+  return replay.result(lastIndex);
+}
+
+interface Beginning {
+  readonly authority: Authority;
+  readonly edge: TreeEdge;
+  readonly appliedIndex: number;
+  readonly appliedTime: bigint;
+  /** Records that no entry makes. */
+  readonly leaves: readonly Uint8Array[];
+  /** The record that proves this state, which the replay must make again; null for the birth. */
+  readonly proof: Pick<RecordedState, 'leaf' | 'leafIndex'> | null;
+}
+
+const deps = { verifier: nodeVerifier, statements: statementCodec };
+
+const birth = (genesis: Genesis): Beginning => ({
+  ...birthAuthority(genesis, deps),
+  edge: new TreeEdge(),
+  appliedIndex: 0,
+  appliedTime: 0n,
+  proof: null,
+});
+
+function keptBeginning(
+  { kept, genesis, published, stored }: ReplayOptions,
+  firstIndex: number,
+): Beginning | AuditFinding {
+  const isReached = kept !== null && kept.index + 1 >= firstIndex;
+  if (!isReached || kept.leafIndex >= Math.min(published, stored.size)) {
+    const detail = `the log was trimmed up to entry ${firstIndex - 1}, and no published snapshot is kept from which it could be replayed; the records themselves are checked by tiles and checkpoints`;
+    return gap('logBegins', 'raft', detail);
+  }
+  const { index, size, edge, state, leaf, leafIndex } = kept;
+  const record = readStateDigestRecord(leaf);
+  if (record?.index !== index + 1 || record.size !== size || !equalBytes(record.state, sha256(state)))
+    return damage('snapshotDamaged', 'kept snapshot', 'its state does not match its record');
+  return {
+    authority: restoreAuthority(state, genesis, deps),
+    edge: TreeEdge.restore(size, edge),
+    appliedIndex: index,
+    appliedTime: record.time,
+    leaves: [],
+    proof: { leaf, leafIndex },
+  };
+}
+
+const notReplayed = (
+  head: TreeHead,
+  beganAfter: number,
+  lastIndex: number,
+  finding: AuditFinding,
+): Replayed => ({
+  head,
+  beganAfter,
+  appliedIndex: beganAfter,
+  lastIndex,
+  findings: [finding],
+  unwrittenBodies: new Set(),
+});
+
+class Replay {
+  readonly findings: AuditFinding[] = [];
+  appliedIndex: number;
+  readonly #options: ReplayOptions;
+  readonly #beginning: Beginning;
+  readonly #authority: Authority;
+  readonly #edge: TreeEdge;
+  /** Smallest last. */
+  readonly #targets: Target[];
+  readonly #unwrittenBodies = new Set<string>();
+
+  constructor(options: ReplayOptions, beginning: Beginning, targets: readonly Target[]) {
+    this.#options = options;
+    this.#beginning = beginning;
+    this.#authority = beginning.authority;
+    this.#edge = beginning.edge;
+    this.appliedIndex = beginning.appliedIndex;
+    // Smaller trees were compared with the stored leaves.
+    this.#targets = targets.filter(({ size }) => size > this.#edge.size).sort((a, b) => b.size - a.size);
+    for (const leaf of beginning.leaves) this.#append(leaf);
+    this.#compareImage(beginning.appliedTime);
+  }
+
+  /** There is a known tree that the replay has not reached yet. */
+  get isShort(): boolean {
+    return this.#targets.length > 0;
+  }
+
+  apply(entry: LogEntry): void {
+    this.appliedIndex = entry.index;
+    const given = applicable(entry);
+    if (given !== null) {
+      const { leaves, bodies } = this.#authority.apply(given, this.#edge.size);
+      for (const leaf of leaves) this.#append(leaf);
+      if (given.index > (this.#options.image?.appliedIndex ?? 0)) {
+        for (const { hash } of bodies) this.#unwrittenBodies.add(hexOf(hash));
+      }
+    }
+    this.#compareImage(entry.time);
+  }
+
+  result(lastIndex: number): Replayed {
+    for (const { what } of this.#targets) {
+      const detail = `the log leads to a tree of only ${this.#edge.size} leaves; copy the directory of a stopped node`;
+      this.findings.push(gap('behind', what, detail));
+    }
+    const { image } = this.#options;
+    if (image !== null && this.appliedIndex < image.appliedIndex) {
+      this.findings.push(gap('behind', 'image', `the log ends at entry ${lastIndex}, the image is later`));
+    }
+    return {
+      head: { size: this.#edge.size, root: this.#edge.root() },
+      beganAfter: this.#beginning.appliedIndex,
+      appliedIndex: this.appliedIndex,
+      lastIndex,
+      findings: this.findings,
+      unwrittenBodies: this.#unwrittenBodies,
+    };
+  }
+
+  #append(leaf: Uint8Array): void {
+    const index = this.#edge.size;
+    this.#edge.append(leafHash(leaf), () => undefined);
+    this.#options.leaf(index, leaf);
+    const { proof } = this.#beginning;
+    if (index === proof?.leafIndex && !equalBytes(leaf, proof.leaf))
+      this.findings.push(
+        damage('snapshotDamaged', 'kept snapshot', 'replaying the log gives another record of its state'),
+      );
+    for (;;) {
+      const target = this.#targets.at(-1);
+      if (target === undefined || target.size > this.#edge.size) return;
+      this.#targets.pop();
+      if (equalBytes(target.root, this.#edge.root())) continue;
+      this.findings.push(
+        damage(target.code, target.what, 'replaying the log gives another tree of this size'),
+      );
+    }
+  }
+
+  #compareImage(time: bigint): void {
+    const { image } = this.#options;
+    if (image === null || image.appliedIndex !== this.appliedIndex) return;
+    const say = (detail: string): unknown => this.findings.push(damage('imageDamaged', 'image', detail));
+    if (image.size !== this.#edge.size)
+      say(`it has ${image.size} leaves, the replayed log ${this.#edge.size}`);
+    if (this.appliedIndex > 0 && image.appliedTime !== time) say('its time is not that of its entry');
+    if (!equalBytes(image.state, this.#authority.snapshot()))
+      say('its state is not that of the replayed log');
+  }
+}
+
+/** The tree heads that the replay must pass through. */
+async function targetsOf({ store, stored, witness }: ReplayOptions): Promise<readonly Target[]> {
+  const targets: Target[] = [];
+  if (stored.size > 0)
+    targets.push({ ...stored, what: `ledger of ${stored.size} leaves`, code: 'ledgerMismatch' });
+  if (witness !== null) {
+    targets.push({ ...witness, what: `witness of size ${witness.size}`, code: 'witnessMismatch' });
+  }
+  // Checkpoints within the stored tree were compared with it.
+  for (let size = stored.size + 1; ;) {
+    const note = await checkpointFrom(store, size);
+    const checkpoint = note === null ? null : (readCheckpoint(note)?.checkpoint ?? null);
+    if (checkpoint === null || checkpoint.size < size) return targets;
+    targets.push({
+      ...checkpoint,
+      what: `checkpoint of size ${checkpoint.size}`,
+      code: 'checkpointMismatch',
+    });
+    size = checkpoint.size + 1;
+  }
+}
+
+/** Null also on a read error, which the verification of the ledger has reported already. */
+function checkpointFrom(
+  store: Pick<LedgerStore, 'readCheckpoint'>,
+  size: number,
+): Promise<Uint8Array | null> {
+  return new Promise((resolve) => {
+    store.readCheckpoint(size, (error, note) => resolve(error === null ? (note ?? null) : null));
+  });
+}

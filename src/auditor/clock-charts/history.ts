@@ -1,0 +1,330 @@
+/**
+ * What the log says about the clocks over a period: comparisons with the sources, changes of state, anomalies, leap
+ * seconds, starts and stops, and corrections that became known later. A view of the records, ordered by when things happened;
+ * nothing is judged here.
+ */
+
+import { firstAt, timeAt } from '../evidence/receipt.js';
+import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../time/leap-votes.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
+import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
+
+/** When, by whom, and where in the log. */
+export interface ClockFact {
+  readonly leaf: number;
+  /** When it happened, as precisely as the record says; null if it does not. */
+  readonly time: TaiNs | null;
+  /** Cluster time of the record; null while the cluster had none. */
+  readonly committed: TaiNs | null;
+  /** It could not be committed when it happened. */
+  readonly delayed: boolean;
+  readonly node: string;
+}
+
+export interface ComparisonFact extends ClockFact {
+  readonly kind: 'comparison';
+  readonly source: string;
+  readonly address: string;
+  readonly role: string;
+  readonly authenticated: boolean;
+  /** TAA − source lies in offset ± uncertainty, nanoseconds. */
+  readonly offsetNs: bigint;
+  readonly uncertaintyNs: bigint;
+  readonly delayNs: bigint;
+  /** Bound of |served time − UTC(NICT)| at that time, nanoseconds; null if not on record. */
+  readonly halfWidthNs: bigint | null;
+  readonly state: string;
+  /** ok, alarm or stop by the policy of its time. */
+  readonly level: string;
+}
+
+export interface TransitionFact extends ClockFact {
+  readonly kind: 'transition';
+  readonly from: string;
+  readonly to: string;
+  readonly epoch: number;
+  /** Why, and the evidence for it; empty if not on record. */
+  readonly reason: string;
+  readonly detail: string;
+}
+
+export interface AnomalyFact extends ClockFact {
+  readonly kind: 'anomaly';
+  readonly code: string;
+  readonly source: string;
+  readonly detail: string;
+}
+
+export interface LeapFact extends ClockFact {
+  readonly kind: 'leap';
+  /** dailyCheck, preset, executed, doubtful; approved, entered. */
+  readonly phase: string;
+  /** The 00:00:00 UTC after it, if one is meant. */
+  readonly midnight: TaiNs | null;
+  /** Null: undecided, because nothing is known or the sources contradict each other. */
+  readonly change: number | null;
+  readonly says: string;
+}
+
+/** The node's process, and its clock with it. The record of a start follows the first ones of the clock. */
+export interface RunFact extends ClockFact {
+  readonly kind: 'run';
+  readonly phase: 'started' | 'stopping';
+  /** For a start: how the previous process ended; empty if not on record. */
+  readonly ended: string;
+}
+
+/** Became known later; the original records stay as they are. */
+export interface CorrectionFact extends ClockFact {
+  readonly kind: 'correction';
+  readonly what: 'TAA - UTC(NICT)' | 'UTC - UTC(NICT)';
+  /** Where it comes from: common view, or Circular T with its number. */
+  readonly from: string;
+  /** The node whose site was compared; null for Circular T. */
+  readonly of: string | null;
+  /** The time for which it holds, POSIX seconds. */
+  readonly fromPosix: bigint;
+  readonly toPosix: bigint;
+  readonly valuePs: bigint;
+  /** Spread of one difference, or the stated total uncertainty, picoseconds; null if none is stated. */
+  readonly spreadPs: bigint | null;
+  readonly count: number;
+}
+
+export type ClockHistoryFact =
+  ComparisonFact | TransitionFact | AnomalyFact | LeapFact | RunFact | CorrectionFact;
+
+const MJD_OF_1970 = 40_587n;
+
+/** The facts of one leaf; none for a record about something else. */
+export function clockFactsOf(leaf: number, bytes: Uint8Array): readonly ClockHistoryFact[] {
+  const view = viewRecord(bytes);
+  return view === null ? [] : factsIn(leaf, view);
+}
+
+function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
+  const base = { leaf, ...timesOf(view), node: words(view['node']) };
+  switch (view['type']) {
+    case 'clockComparison':
+      return [comparison(base, view)];
+    case 'clockTransition':
+      return [
+        {
+          ...base,
+          kind: 'transition',
+          from: words(view['from']),
+          to: words(view['to']),
+          epoch: Number(integer(map(view['clock'])['epoch'])),
+          reason: words(view['reason']),
+          detail: words(view['detail']),
+        },
+      ];
+    case 'clockAnomaly':
+      return [
+        {
+          ...base,
+          kind: 'anomaly',
+          code: words(view['code']),
+          source: words(view['source']),
+          detail: words(view['detail']),
+        },
+      ];
+    case 'nodeStarted':
+      return [{ ...base, kind: 'run', phase: 'started', ended: words(view['ended']) }];
+    case 'nodeStopping':
+      return [{ ...base, kind: 'run', phase: 'stopping', ended: '' }];
+    case 'leapCheck':
+    case 'leapTable':
+    case 'leapEntry':
+      return [leapFact(base, view)];
+    case 'commonView':
+      return [commonViewFact(base, view)];
+    case 'circularT':
+      return circularTFacts(base, view);
+    default:
+      return [];
+  }
+}
+
+/** Before the cluster has a time, the clock in the record may have known it. */
+function timesOf(view: RecordView): Pick<ClockFact, 'time' | 'committed' | 'delayed'> {
+  const stamp = integer(view['time']);
+  const committed = stamp === 0n ? null : taiNs(stamp);
+  const delayed = view['delayed'] === true;
+  const time = delayed ? middleOf(view['happened']) : (committed ?? middleOf(view['clock']));
+  return { time, committed, delayed };
+}
+
+/** Records state ±2^62 where a clock knew nothing. */
+const UNKNOWN = 1n << 62n;
+
+function middleOf(range: RecordJson | undefined): TaiNs | null {
+  const { earliest, latest } = map(range);
+  if (earliest === undefined || latest === undefined) return null;
+  const [low, high] = [integer(earliest), integer(latest)];
+  return low <= -UNKNOWN || high >= UNKNOWN ? null : taiNs((low + high) / 2n);
+}
+
+function comparison(base: ClockFact, view: RecordView): ComparisonFact {
+  return {
+    ...base,
+    kind: 'comparison',
+    source: words(view['source']),
+    address: words(view['address']),
+    role: words(view['role']),
+    authenticated: view['authenticated'] === true,
+    offsetNs: integer(view['offset']),
+    uncertaintyNs: integer(view['uncertainty']),
+    delayNs: integer(view['delay']),
+    halfWidthNs: view['halfWidth'] === undefined ? null : integer(view['halfWidth']),
+    state: words(view['state']),
+    level: words(view['level']),
+  };
+}
+
+function leapFact(base: ClockFact, view: RecordView): LeapFact {
+  const change = Number(integer(view['change']));
+  switch (view['type']) {
+    case 'leapTable':
+      return {
+        ...base,
+        kind: 'leap',
+        phase: 'approved',
+        midnight: null,
+        change: 0,
+        says: `list ${words(view['hash']).slice(0, 8)} (${words(view['source'])}), TAI - UTC ${words(view['taiMinusUtc'])} s`,
+      };
+    case 'leapEntry':
+      return {
+        ...base,
+        kind: 'leap',
+        phase: 'entered',
+        midnight: taiFromPosixNs(integer(view['midnight']) * NS_PER_S, builtinLeapTable),
+        change,
+        says: words(view['reference']),
+      };
+    default:
+      return {
+        ...base,
+        kind: 'leap',
+        phase: words(view['phase']),
+        midnight: taiNs(integer(view['midnight'])),
+        change: isInDoubt(view) ? null : change,
+        says:
+          `list ${words(view['list'])}, indicators ${words(view['indicator'])}, operator ${words(view['operator'])}; ` +
+          `list ${words(view['table']).slice(0, 8)} ends in ${words(view['daysLeft'])} days` +
+          (view['approved'] === false ? ', NOT the approved one' : ''),
+      };
+  }
+}
+
+/** Whether the votes about that midnight led to no decision. */
+function isInDoubt(view: RecordView): boolean {
+  const vote = <Vote extends string>(votes: readonly Vote[], key: string): Vote | undefined =>
+    votes.find((one) => one === view[key]);
+  const list = vote(listVotes, 'list');
+  const indicator = vote(indicatorVotes, 'indicator');
+  const operator = vote(operatorVotes, 'operator');
+  if (list === undefined || indicator === undefined || operator === undefined) return false;
+  return decideLeap({ list, indicator, operator }).kind === 'doubt';
+}
+
+function commonViewFact(base: ClockFact, view: RecordView): CorrectionFact {
+  return {
+    ...base,
+    kind: 'correction',
+    what: 'TAA - UTC(NICT)',
+    from: `common view ${words(map(view['own'])['laboratory'])} to ${words(map(view['nict'])['laboratory'])}`,
+    of: words(view['of']),
+    fromPosix: integer(view['from']),
+    toPosix: integer(view['to']),
+    // The record says NICT − own.
+    valuePs: -integer(view['nictMinusOwnPs']),
+    spreadPs: integer(view['spreadPs']),
+    count: Number(integer(view['count'])),
+  };
+}
+
+function circularTFacts(base: ClockFact, view: RecordView): readonly CorrectionFact[] {
+  const values = Array.isArray(view['values']) ? (view['values'] as readonly RecordJson[]) : [];
+  const total = map(view['uncertainty'])['u'];
+  return values.map((value) => {
+    const at = (integer(map(value)['mjd']) - MJD_OF_1970) * 86_400n;
+    return {
+      ...base,
+      kind: 'correction',
+      what: 'UTC - UTC(NICT)',
+      from: `BIPM Circular T ${words(view['number'])}`,
+      of: null,
+      fromPosix: at,
+      toPosix: at,
+      valuePs: integer(map(value)['utcMinusUtcKPs']),
+      spreadPs: typeof total === 'string' ? integer(total) : null,
+      count: 1,
+    };
+  });
+}
+
+const words = (value: RecordJson | undefined): string => (typeof value === 'string' ? value : '');
+const integer = (value: RecordJson | undefined): bigint =>
+  typeof value === 'string' && /^-?\d{1,20}$/.test(value) ? BigInt(value) : 0n;
+const map = (value: RecordJson | undefined): RecordView =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as RecordView) : {};
+
+export interface Period {
+  readonly from: TaiNs;
+  /** Not included. */
+  readonly to: TaiNs;
+}
+
+/** Cluster time of a record; 0 if it has none. */
+const stampIn = (view: RecordView | null): bigint => integer(view?.['time']);
+
+/** Cluster time of the newest record; null if the cluster has none. */
+export async function newestTime(reader: LogReader): Promise<TaiNs | null> {
+  const stamp = await timeAt(reader, (await reader.size()) - 1);
+  return stamp === 0n ? null : taiNs(stamp);
+}
+
+/** How far behind the end of a period delayed records of what happened in it are looked for. */
+const LATE_NS = 86_400n * NS_PER_S;
+
+/**
+ * What happened in the period, or was committed late in it, in the order in which it happened. A fact without any time
+ * follows what was known before it.
+ * @param isWanted asked while reading, of facts of the period only: years of comparisons by every node do not fit into memory
+ */
+export async function readClockHistory(
+  reader: LogReader,
+  period: Period,
+  isWanted: (fact: ClockHistoryFact) => boolean,
+): Promise<readonly ClockHistoryFact[]> {
+  const size = await reader.size();
+  const isIn = (time: bigint | null): boolean => time !== null && time >= period.from && time < period.to;
+  const found: { readonly fact: ClockHistoryFact; readonly at: bigint }[] = [];
+  let [last, readUntil] = [0n, null as bigint | null];
+  for await (const { index, leaf } of reader.leaves(await beginningOf(reader, size, period), size)) {
+    const view = viewRecord(leaf);
+    const stamp = stampIn(view);
+    if (stamp >= period.to) readUntil ??= stamp + LATE_NS;
+    if (readUntil !== null && stamp > readUntil) break;
+    if (stamp !== 0n) last = stamp;
+    for (const fact of view === null ? [] : factsIn(index, view)) {
+      const at = fact.time ?? last;
+      const isTimeless = fact.time === null && fact.committed === null;
+      const isOfPeriod = isIn(at) || isIn(fact.committed) || (isTimeless && at < period.to);
+      if (isOfPeriod && isWanted(fact)) found.push({ fact, at });
+      if (!fact.delayed) last = at;
+    }
+  }
+  return found.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ fact }) => fact);
+}
+
+/** The first leaf of a period. */
+async function beginningOf(reader: LogReader, size: number, { from }: Period): Promise<number> {
+  const first = await firstAt(reader, from, size);
+  // The first records of a cluster have no time: they belong to what follows them.
+  return first > 0 && (await timeAt(reader, first - 1)) === 0n ? 0 : first;
+}

@@ -1,0 +1,266 @@
+/**
+ * The bracket around a moment, from the log (src/verify/moment/bracket.ts): the last audit that a device passed before it, the next
+ * one after it, and what lies between. The place is found by the time of the records, which never goes back, so that some
+ * twenty leaves and a few pages are read of a log of ten years.
+ */
+
+import { NS_PER_S, type TaiInterval } from '../../time/types.js';
+import {
+  integerOf,
+  readCertificateRecord,
+  readMeasurementRecord,
+  recordOf,
+  type CertificateRecord,
+  type MeasurementRecord,
+} from '../../verify/log/audit-records.js';
+import { taiOf, type UtcMoment } from '../../verify/answer/leap-seconds.js';
+import { encodeBracket, MAX_BRACKET_RECORDS } from '../../verify/moment/bracket.js';
+import { readSignedData } from '../../verify/certificate/cms.js';
+import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
+import { STOPS_SETTLE_AFTER, readRestriction } from '../../verify/moment/restriction.js';
+import { decodeStatement, type TimeAuditStatement } from '../../verify/certificate/statement.js';
+import type { SaltedUnits } from '../../verify/moment/units.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import { checkpointIn, provenLeaf } from './leaf-proof.js';
+import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
+import {
+  firstAt,
+  nextMeasurement,
+  receiptUnder,
+  witnessedCheckpoint,
+  type CertifiedAudit,
+  type LogSource,
+  type Placed,
+} from './receipt.js';
+
+export type BracketSource = LogSource & Pick<LogReader, 'body'>;
+
+/** Leaves that are read at once on the way back. */
+const PAGE = 256;
+
+/** A record that tells something, and since when it was in effect. */
+interface Told {
+  readonly index: number;
+  readonly from: bigint;
+}
+
+/** Audits are certified or given up within minutes. */
+const CERTIFIED_WITHIN = 3_600n * NS_PER_S;
+
+/**
+ * @param lastSequence number of the device's last audit, if it is known: nothing is sought after it
+ * @throws RpcError, NOT_FOUND when the device was never audited; ProofError when what the node gave does not hold */
+export async function bracketFromLog(
+  reader: BracketSource,
+  device: string,
+  when: TaiInterval | UtcMoment,
+  lastSequence = Infinity,
+): Promise<Uint8Array> {
+  const size = await reader.size();
+  const around = await locate(reader, device, when, size, lastSequence);
+  const { audits, before, inForce, moment } = around;
+  const late = inForce === null ? [] : await laterRecords(reader, inForce, moment, size);
+  const records = bounded(around.failures(), [...around.restrictions(), ...late], moment);
+  const indexes = records.map(({ index }) => index);
+  if (audits.length + records.length === 0)
+    throw new RpcError('NOT_FOUND', `the log holds no audit of ${device} around that time`);
+  const published = await witnessedCheckpoint(
+    reader,
+    Math.max(...indexes, ...audits.map(({ issued }) => issued.index)) + 1,
+    audits.map(({ measured }) => measured.node),
+  );
+  const checkpoint = checkpointIn(published.note);
+  const { members } = published;
+  return encodeBracket({
+    checkpoint: published.note,
+    members: members.length === 0 ? undefined : decodeMembershipSteps(members),
+    receipts: await inTurn(audits, (audit) => receiptUnder(reader, published, audit)),
+    records: await inTurn(indexes, (index) => provenLeaf(reader, index, checkpoint)),
+    units: await unitsBehind(reader, before?.measured.standing?.units ?? null),
+  });
+}
+
+/** The first search may show only that a leap second was announced, and the second one that it took place. */
+const MOST_SEARCHES = 3;
+
+/** Where a time in UTC lies in TAI is known only from the audits around it, so the search is repeated if they move it. */
+async function locate(
+  reader: LogSource,
+  device: string,
+  when: TaiInterval | UtcMoment,
+  size: number,
+  lastSequence: number,
+): Promise<Around> {
+  let moment = 'read' in when ? when.read : when;
+  for (let search = 1; ; search++) {
+    const around = new Around(device, moment);
+    const start = await firstAt(reader, moment.earliest, size);
+    await around.readBack(reader, start);
+    await around.readOn(reader, start, size, lastSequence);
+    const stated = 'read' in when ? taiOf(when, around.audits.map(statementOf)) : when;
+    const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
+    if (isSame || search === MOST_SEARCHES) return around;
+    moment = stated;
+  }
+}
+
+/** One after the other: a node limits how much it is asked at once. */
+async function inTurn<T, U>(items: readonly T[], work: (item: T) => Promise<U>): Promise<readonly U[]> {
+  const made: U[] = [];
+  for (const item of items) made.push(await work(item));
+  return made;
+}
+
+/** What the log says of one device around a moment. */
+class Around {
+  readonly #device: string;
+  readonly moment: TaiInterval;
+  /** By the leaf of their measurement. */
+  readonly #certificates = new Map<number, Placed<CertificateRecord>>();
+  readonly #passes = new Map<number, Placed<MeasurementRecord>>();
+  readonly #certified: CertifiedAudit[] = [];
+  readonly #failures: Placed<MeasurementRecord>[] = [];
+  readonly #restrictions: Told[] = [];
+  /** The highest and the lowest number of an audit so far. */
+  #newest = 0;
+  #oldest = Infinity;
+
+  constructor(device: string, moment: TaiInterval) {
+    this.#device = device;
+    this.moment = moment;
+  }
+
+  /** The last audit that was passed before the moment. */
+  get before(): CertifiedAudit | null {
+    return this.#last((audit) => earliestOf(audit) <= this.moment.earliest);
+  }
+
+  /** The last one that was certified before it, which gave the permission. */
+  get inForce(): CertifiedAudit | null {
+    return this.#last(({ issued }) => (issued.time ?? 0n) <= this.moment.earliest);
+  }
+
+  get #after(): CertifiedAudit | null {
+    return this.#certified.find((audit) => earliestOf(audit) >= this.moment.latest) ?? null;
+  }
+
+  /** Those that answer for the moment, each once, in their order. */
+  get audits(): readonly CertifiedAudit[] {
+    const found = [this.inForce, this.before, this.#after].filter((audit) => audit !== null);
+    return [...new Set(found)].sort((a, b) => a.measured.sequence - b.measured.sequence);
+  }
+
+  /** Until the first audit that was passed after the moment has its certificate, or there can be none any more. */
+  async readOn(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
+    const end = this.moment.latest + CERTIFIED_WITHIN;
+    for await (const { index, leaf } of reader.leaves(start, size)) {
+      if (this.#read(index, leaf) && this.#after !== null) return;
+      if (this.#newest >= lastSequence && (integerOf(recordOf(leaf)?.get('time')) ?? 0n) > end) return;
+    }
+  }
+
+  /** Until an audit that was certified before the moment. */
+  async readBack(reader: LogSource, start: number): Promise<void> {
+    for (let end = start; end > 0 && this.inForce === null && this.#oldest > 1; end -= PAGE) {
+      const page: { readonly index: number; readonly leaf: Uint8Array }[] = [];
+      for await (const item of reader.leaves(Math.max(0, end - PAGE), end)) page.push(item);
+      for (const { index, leaf } of page.reverse()) if (this.#read(index, leaf)) break;
+    }
+  }
+
+  /** The first audit that failed after each of those before the moment: later ones take away nothing more. */
+  failures(): readonly Told[] {
+    const to = this.#after?.measured.index ?? Infinity;
+    const first = [this.before, this.inForce].flatMap((audit) => {
+      const from = audit?.measured.index ?? -1;
+      const failed = this.#failures.filter(({ index }) => from < index && index < to);
+      return failed.sort((a, b) => a.index - b.index).slice(0, 1);
+    });
+    return first.map(({ index, time }) => ({ index, from: time ?? 0n }));
+  }
+
+  restrictions(): readonly Told[] {
+    const [from, to] = [this.inForce?.measured.index ?? 0, this.#after?.measured.index ?? Infinity];
+    return this.#restrictions.filter(({ index }) => from < index && index < to);
+  }
+
+  #last(matches: (audit: CertifiedAudit) => boolean): CertifiedAudit | null {
+    return this.#certified.findLast(matches) ?? null;
+  }
+
+  /** @returns whether both records of an audit are known by this leaf */
+  #read(index: number, leaf: Uint8Array): boolean {
+    const measured = readMeasurementRecord(leaf);
+    const issued = readCertificateRecord(leaf);
+    const restriction = readRestriction(leaf, index);
+    if ((measured ?? issued ?? restriction)?.device !== this.#device) return false;
+    this.#newest = Math.max(this.#newest, measured?.sequence ?? 0);
+    this.#oldest = Math.min(this.#oldest, measured?.sequence ?? Infinity);
+    if (restriction !== null) this.#restrictions.push({ index, from: restriction.from });
+    if (measured?.judgement.verdict === 'fail') this.#failures.push({ ...measured, index });
+    if (measured?.judgement.verdict === 'pass') this.#passes.set(index, { ...measured, index });
+    if (issued !== null) this.#certificates.set(issued.measurement, { ...issued, index });
+    const place = issued?.measurement ?? index;
+    const [pass, certificate] = [this.#passes.get(place), this.#certificates.get(place)];
+    if (pass === undefined || certificate === undefined) return false;
+    this.#certified.push({ measured: pass, issued: certificate });
+    this.#certified.sort((a, b) => a.measured.sequence - b.measured.sequence);
+    return true;
+  }
+}
+
+const statementOf = ({ issued }: CertifiedAudit): TimeAuditStatement =>
+  decodeStatement(readSignedData(issued.der).content);
+
+const earliestOf = (audit: CertifiedAudit): bigint => statementOf(audit).measuredAt.earliest;
+
+/** The first measurement after which no stop of that time can come to light, and the restrictions that it counts. */
+async function laterRecords(
+  reader: LogSource,
+  { measured }: CertifiedAudit,
+  { latest }: TaiInterval,
+  size: number,
+): Promise<readonly Told[]> {
+  const { device, standing, index } = measured;
+  const end = await firstAt(reader, latest + STOPS_SETTLE_AFTER, size);
+  if (standing === null) return inTurn(await restrictionsUntil(reader, device, index, end), told(reader));
+  const from = { index, restrictions: standing.restrictions };
+  const next = await nextMeasurement(reader, device, end, size);
+  if (next?.standing == null) return inTurn(await restrictionsAfter(reader, device, from, end), told(reader));
+  const to = { index: next.index, restrictions: next.standing.restrictions };
+  const restrictions = await restrictionsBetween(reader, device, from, to);
+  return [...(await inTurn(restrictions, told(reader))), { index: next.index, from: 0n }];
+}
+
+const told =
+  (reader: LogSource) =>
+  async (index: number): Promise<Told> => {
+    for await (const { leaf } of reader.leaves(index, index + 1))
+      return { index, from: readRestriction(leaf, index)?.from ?? 0n };
+    return { index, from: 0n };
+  };
+
+/** As many as fit, in the order of the log. What was in effect by the moment goes before what came later. */
+function bounded(
+  failures: readonly Told[],
+  others: readonly Told[],
+  { latest }: TaiInterval,
+): readonly Told[] {
+  const unique = new Map([...failures, ...others].map((record) => [record.index, record]));
+  const all = [...unique.values()].sort((a, b) => a.index - b.index);
+  const early = all.filter(({ from }) => from <= latest);
+  const late = all.filter(({ from }) => from > latest);
+  return [...early, ...late].slice(0, MAX_BRACKET_RECORDS).sort((a, b) => a.index - b.index);
+}
+
+/** Null where there are none, or none any more: detached bodies can be erased. */
+async function unitsBehind(reader: BracketSource, hash: Uint8Array | null): Promise<SaltedUnits | null> {
+  if (hash === null) return null;
+  try {
+    return await reader.body(hash);
+  } catch (error) {
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+/** A record with its inclusion proof from a running node, verified before it is handed on. */
+
+import { equalBytes } from '../../base/bytes.js';
+import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { inclusionRoot, leafHash } from '../../verify/log/merkle.js';
+import type { ProvenLeaf } from '../../verify/log/receipt.js';
+import { formatTlogProof } from '../../verify/log/tlog-proof.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import { membersOf } from '../../operator/members-of.js';
+
+/** A proof that a node gave does not verify. */
+export class ProofError extends Error {
+  override readonly name = 'ProofError';
+  readonly code = 'PROOF_INVALID';
+}
+
+/** What proofs are made from. */
+export type ProofSource = Pick<LogReader, 'checkpoint' | 'inclusionProof'>;
+
+export interface LeafProof {
+  readonly leaf: Uint8Array;
+  /** Size of the tree in which it is proven. */
+  readonly size: number;
+  /** C2SP tlog-proof. */
+  readonly text: string;
+  /** The checkpoint carries the signatures that the genesis demands; false if no genesis was given. */
+  readonly isQuorumVerified: boolean;
+}
+
+/** @throws RpcError; ProofError when what the node gave does not hold */
+export async function proveLeaf(
+  reader: ProofSource,
+  index: number,
+  genesis: Genesis | null,
+): Promise<LeafProof> {
+  const { note, members } = await reader.checkpoint(index + 1);
+  const checkpoint = checkpointIn(note);
+  if (genesis !== null) {
+    const followed = membersOf(genesis, members, note);
+    if (!followed.ok) throw new ProofError(followed.detail);
+    const verdict = verifyCheckpoint(note, followed.policy, nodeVerifier);
+    if (!verdict.ok) {
+      throw new ProofError(
+        `the checkpoint is not published under this genesis: ${verdict.reasons.join(', ')}`,
+      );
+    }
+  }
+  const { leaf, path } = await provenLeaf(reader, index, checkpoint);
+  const text = Buffer.from(formatTlogProof({ index, path, checkpoint: note })).toString('utf8');
+  return { leaf, size: checkpoint.size, text, isQuorumVerified: genesis !== null };
+}
+
+/** @throws ProofError */
+export function checkpointIn(note: Uint8Array): Checkpoint {
+  const checkpoint = readCheckpoint(note)?.checkpoint;
+  if (checkpoint === undefined) throw new ProofError('the node gave no checkpoint; ask another node');
+  return checkpoint;
+}
+
+/** A leaf with its path to the root of this checkpoint. @throws RpcError; ProofError when it does not lead there */
+export async function provenLeaf(
+  reader: ProofSource,
+  index: number,
+  checkpoint: Checkpoint,
+): Promise<ProvenLeaf> {
+  const { leaf, path } = await reader.inclusionProof(index, checkpoint.size);
+  const root = inclusionRoot(index, checkpoint.size, leafHash(leaf), path);
+  if (root === null || !equalBytes(root, checkpoint.root)) {
+    throw new ProofError(`the path of leaf ${index} does not lead to the checkpoint; ask another node`);
+  }
+  return { leaf, index, path };
+}

@@ -1,0 +1,112 @@
+/**
+ * Asking for past audits and records, wherever the log is: nodes find them by their history; where there is none, in a copied directory
+ * or while nodes are still preparing theirs, the log is read.
+ */
+
+import { factIn, instantOf, resultOf, rowsOf, type AuditFact, type AuditRow } from '../../history/audit-row.js';
+import type { Period } from '../../history/stretch.js';
+import { isAbout, subjectOf, type RecordFilter } from '../../history/subject.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import { integerOf, recordOf } from '../../verify/log/audit-records.js';
+import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { firstAt, type LogSource } from './receipt.js';
+
+/** A log that may have a history. */
+type Log = Pick<LogSource, 'size' | 'leaves'> & Partial<Pick<LogReader, 'audits' | 'find'>>;
+
+export interface PastAuditQuestion {
+  /** Its id. */
+  readonly device: string;
+  readonly period: Period;
+  /** Only those without a certificate. */
+  readonly failed: boolean;
+}
+
+/**
+ * All audits of a device in a period, in their order.
+ * @param reading told when the log has to be read, which takes long
+ */
+export async function pastAudits(
+  log: Log,
+  question: PastAuditQuestion,
+  reading: () => void,
+): Promise<readonly AuditRow[]> {
+  const found = await fromHistory(log.audits && (() => log.audits?.(question)));
+  if (found !== null) return found;
+  reading();
+  return readAudits(log, question);
+}
+
+/** Null where no node has a history ready, or knows how to ask for it. */
+async function fromHistory<T>(ask: (() => Promise<T> | undefined) | undefined): Promise<T | null> {
+  try {
+    return (await ask?.()) ?? null;
+  } catch (error) {
+    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    throw error;
+  }
+}
+
+async function readAudits(
+  log: Log,
+  { device, period, failed }: PastAuditQuestion,
+): Promise<readonly AuditRow[]> {
+  const size = await log.size();
+  const facts: AuditFact[] = [];
+  const waiting = new Set<number>();
+  // A record is committed some moments after what it tells of.
+  for await (const { index, leaf } of log.leaves(
+    await firstAt(log, period.from - DATING_TOLERANCE, size),
+    size,
+  )) {
+    const record = recordOf(leaf);
+    if (record === null) continue;
+    if (waiting.size === 0 && (integerOf(record.get('time')) ?? 0n) > period.to + DATING_TOLERANCE) break;
+    if (record.get('device') !== device) continue;
+    const fact = factIn(index, record);
+    if (fact === null) continue;
+    facts.push(fact);
+    if (fact.kind === 'ended') waiting.delete(fact.sequence);
+    else if (resultOf(fact.row) === 'waiting') waiting.add(fact.row.sequence);
+  }
+  return rowsOf(facts).filter((row) => {
+    const [at, result] = [instantOf(row), resultOf(row)];
+    return period.from <= at && at <= period.to && (!failed || !['passed', 'waiting'].includes(result));
+  });
+}
+
+export interface PastRecordQuestion {
+  readonly filter: RecordFilter;
+  readonly start: number;
+  readonly end: number;
+  readonly limit: number;
+  /** The last ones instead of the first. */
+  readonly newest: boolean;
+}
+
+/** Leaves that are read at a time, from the end backwards. */
+const PAGE = 4096;
+
+/** Records by what they are about, ascending. @param reading as in `pastAudits` */
+export async function pastRecords(
+  log: Log,
+  question: PastRecordQuestion,
+  reading: () => void,
+): Promise<readonly { readonly index: number; readonly leaf: Uint8Array }[]> {
+  const found = await fromHistory(log.find && (() => log.find?.(question)));
+  if (found !== null) return found;
+  reading();
+  const { filter, start, end, limit, newest } = question;
+  const records: { readonly index: number; readonly leaf: Uint8Array }[] = [];
+  const page = newest ? PAGE : Math.max(1, end - start);
+  for (let to = end; to > start && records.length < limit; to -= page) {
+    const older: typeof records = [];
+    for await (const item of log.leaves(Math.max(start, to - page), to)) {
+      if (isAbout(subjectOf(recordOf(item.leaf) ?? new Map()), filter)) older.push(item);
+      if (!newest && older.length === limit) break;
+    }
+    records.unshift(...older);
+  }
+  return newest ? records.slice(-limit) : records;
+}

@@ -1,0 +1,160 @@
+/** The evidence of one device, from a running cluster or from a copied data directory. `taactl cert get` and the console use it. */
+
+import { orNull } from '../../base/cbor-reader.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Connection } from '../../operator/connection.js';
+import { nameOf } from '../../operator/device-name.js';
+import { fetchDoubtsFile } from '../../operator/doubts.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { OwnLog } from '../../operator/own-log.js';
+import { decodeBracket, encodeBracket } from '../../verify/moment/bracket.js';
+import { trustOfGenesis, type BundleTrust } from '../../verify/certificate/bundle.js';
+import type { Doubt } from '../../verify/doubts/doubt.js';
+import { newestDoubts } from '../../verify/answer/findings.js';
+import { decodeDoubtsFile, verifyDoubts } from '../../verify/doubts/file.js';
+import { readDoubtRootRecord } from '../../verify/doubts/lists.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { judgeMoment, type Asked, type Question } from '../../verify/moment/index.js';
+import { bracketFromLog } from './bracket.js';
+import type { DirectoryLog } from '../offline/log.js';
+import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
+import { receiptFromLog, receiptOf } from './receipt.js';
+
+/** Where no node has an index, doubts are sought only in a log that can be read within a minute or so. */
+const MAX_SEARCHED_LEAVES = 500_000;
+
+export type FetchedDoubts =
+  | { readonly ok: true; readonly file: Uint8Array }
+  /** `error`: the call failed, for example without a quorum. The evidence is worth having all the same. */
+  | { readonly ok: false; readonly message: string; readonly error?: RpcError };
+
+function failedCall(error: unknown): FetchedDoubts {
+  if (!(error instanceof RpcError)) throw error;
+  return { ok: false, message: `The node gave no doubts file: ${error.message}`, error };
+}
+
+export interface EvidenceSource {
+  /** Of the device, in the register. */
+  readonly name: string;
+  readonly receipt: (sequence: number) => Promise<Uint8Array>;
+  readonly bracket: (when: Question['when']) => Promise<Uint8Array>;
+  readonly doubts: () => Promise<FetchedDoubts>;
+  /** Null for a subscriber, who cannot read the records that cause doubts. */
+  readonly wholeLog: Parameters<typeof doubtsFromLog>[0] | null;
+  readonly genesisFile: () => Promise<Uint8Array>;
+}
+
+interface Device {
+  readonly device: string;
+  readonly identity: string;
+}
+
+export function clusterSource(
+  connection: Connection,
+  client: Device & { readonly lastSequence: string },
+): EvidenceSource {
+  const { device, lastSequence } = client;
+  const reader = connection.isOfSubscriber ? new OwnLog(connection, device) : new LogReader(connection);
+  return {
+    name: nameOf(client),
+    receipt: (sequence) => receiptOf(reader, device, sequence),
+    bracket: (when) => bracketFromLog(reader, device, when, Number(lastSequence)),
+    doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
+    wholeLog: connection.isOfSubscriber ? null : reader,
+    genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+  };
+}
+
+export const directorySource = (
+  log: DirectoryLog & Parameters<typeof doubtsFileFromLog>[0] & { readonly genesisFile: Uint8Array },
+  client: Device,
+): EvidenceSource => ({
+  name: nameOf(client),
+  receipt: (sequence) => receiptFromLog(log, client.device, sequence),
+  bracket: (when) => bracketFromLog(log, client.device, when),
+  doubts: () => doubtsFileFromLog(log, client.device),
+  wholeLog: log,
+  genesisFile: () => Promise.resolve(log.genesisFile),
+});
+
+export interface CurrentDoubts {
+  readonly fetched: FetchedDoubts;
+  /** What the log shows, if there is no complete doubts file and the log can be searched. */
+  readonly inLog: readonly Doubt[];
+}
+
+/** A cluster that cannot prove its doubts yet still has their causes in its log, and must not say yes in spite of them. */
+export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
+  const { wholeLog } = source;
+  const fetched = await source.doubts();
+  const file = fetched.ok ? orNull(() => decodeDoubtsFile(fetched.file)) : null;
+  const isComplete = file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
+  if (isComplete || wholeLog === null) return { fetched, inLog: [] };
+  const size = await wholeLog.size();
+  try {
+    const found = await doubtsFromLog(wholeLog, size, members, () => {
+      if (size > MAX_SEARCHED_LEAVES) throw new RpcError('NOT_FOUND', 'the log has no index');
+    });
+    return { fetched, inLog: found.doubts() };
+  } catch (error) {
+    // The answer then says that doubts are missing.
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return { fetched, inLog: [] };
+    throw error;
+  }
+}
+
+/**
+ * Whether a doubts file that is at hand knows more than one that was just fetched: that may come from an old copy of the log, from a
+ * node that is behind, or from a cluster that lost a doubt in a recovery. False for a file of another device or cluster.
+ */
+export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
+  const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
+  const alone = verifyDoubts(fetched, trust, nodeVerifier);
+  if (!alone.ok) return verifyDoubts(held, trust, nodeVerifier).ok;
+  const both = newestDoubts([held, fetched], alone.device, trust, nodeVerifier);
+  return (
+    both?.ok === true &&
+    (both.leaf !== alone.leaf || both.asOf !== alone.asOf || both.doubts.length > alone.doubts.length)
+  );
+}
+
+export interface MomentEvidence extends CurrentDoubts {
+  readonly name: string;
+  readonly bracket: Uint8Array;
+  /** The bracket and the doubts file, as `judgeMoment` takes them. */
+  readonly files: readonly Uint8Array[];
+  /** As the source has it. */
+  readonly genesisFile: Uint8Array;
+}
+
+/** @param when the time that `asked` names @throws RpcError; ProofError when what the node gave does not hold */
+export async function evidenceOfMoment(
+  source: EvidenceSource,
+  asked: Asked,
+  when: Question['when'],
+): Promise<MomentEvidence> {
+  const genesisFile = await source.genesisFile();
+  const { genesis } = verifyGenesis(genesisFile, nodeVerifier);
+  const plain = await source.bracket(when);
+  // After the bracket, so that the file knows every compromise that the bracket shows.
+  const { fetched, inLog } = await currentDoubts(source, genesis);
+  const bracket = fetched.ok ? withDoubt(plain, fetched.file, asked, trustOfGenesis(genesis)) : plain;
+  const files = fetched.ok ? [bracket, fetched.file] : [bracket];
+  return { name: source.name, bracket, fetched, inLog, files, genesisFile };
+}
+
+/**
+ * The bracket with the doubts file in it if a doubt applies to what is asked, otherwise unchanged. Whoever is handed the bracket
+ * alone then learns of the doubt, and a verifier that does not know doubts refuses it.
+ */
+export function withDoubt(
+  bracket: Uint8Array,
+  doubts: Uint8Array,
+  asked: Asked,
+  trust: BundleTrust,
+): Uint8Array {
+  const judged = judgeMoment([bracket, doubts], asked, trust, nodeVerifier);
+  const applies = judged.ok && judged.doubts.standing.length > 0;
+  return applies ? encodeBracket({ ...decodeBracket(bracket), doubts }) : bracket;
+}

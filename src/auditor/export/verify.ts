@@ -1,0 +1,153 @@
+/**
+ * Verifies the folder of ./write.ts offline. The manifest finds what has changed since, and where. Whoever writes a new manifest
+ * still cannot change a record or a document: those rest on the genesis. The pages rest on the fingerprint of the manifest alone.
+ */
+
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { concat, equalBytes, hexOf } from '../../base/bytes.js';
+import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { changeIn, lengthIn, readManifest, type Change } from '../../compliance/core/manifest.js';
+import { membersOf } from '../../operator/members-of.js';
+import { MAX_DOCUMENT } from '../../store/documents.js';
+import { verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { inclusionRoot, leafHash } from '../../verify/log/merkle.js';
+import { parseTlogProof } from '../../verify/log/tlog-proof.js';
+import { MANIFEST, readableRecord, type ListedDocument } from './write.js';
+import { checkpointIn } from '../evidence/leaf-proof.js';
+
+export interface ExportFault {
+  readonly file: string;
+  readonly problem: string;
+}
+
+export interface VerifiedExport {
+  readonly faults: readonly ExportFault[];
+  readonly files: number;
+  /** Null without a manifest. */
+  readonly fingerprint: string | null;
+}
+
+type Read = (path: string) => Uint8Array;
+
+/** What file managers leave wherever they have looked. */
+const LITTER = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
+
+/** @throws errors of the file system */
+export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
+  // Only what was found here is ever opened, whatever a list in the folder names.
+  const found = new Map(filesIn(root, '').map((path) => [path.normalize('NFC'), join(root, path)]));
+  const read: Read = (path) => {
+    const file = found.get(path);
+    if (file === undefined) throw new Error(`${path} is missing`);
+    if (statSync(file).size > MAX_DOCUMENT) throw new Error(`${path} is larger than any file of an export`);
+    return new Uint8Array(readFileSync(file));
+  };
+  const verdict = (faults: readonly ExportFault[], fingerprint: string | null) => ({
+    faults,
+    files: found.size,
+    fingerprint,
+  });
+  if (!found.has(MANIFEST))
+    return verdict(
+      [{ file: MANIFEST, problem: 'it is missing: this is no export, or one that was not finished' }],
+      null,
+    );
+  const manifest = read(MANIFEST);
+  const [listed, fingerprint] = [readManifest(manifest), hexOf(sha256(manifest))];
+  if ('kind' in listed) return verdict([{ file: MANIFEST, problem: sentenceOf(listed) }], fingerprint);
+  const changed = [
+    ...[...listed].flatMap(([path, summary]) =>
+      faultOf(path, () => changeOf(found.get(path), summary, () => read(path))),
+    ),
+    ...[...found.keys()]
+      .filter((path) => path !== MANIFEST && !listed.has(path))
+      .map((file) => ({ file, problem: 'it was added' })),
+  ];
+  return verdict(changed.length > 0 ? changed : unproven([...listed.keys()], read, genesis), fingerprint);
+}
+
+const filesIn = (root: string, folder: string): readonly string[] =>
+  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}${entry.name}`;
+    return entry.isDirectory()
+      ? filesIn(root, `${path}/`)
+      : entry.isFile() && !LITTER.test(path)
+        ? [path]
+        : [];
+  });
+
+/** @param check says what is wrong, or throws because the file is not what it should be */
+function faultOf(file: string, check: () => string | null): readonly ExportFault[] {
+  try {
+    const problem = check();
+    return problem === null ? [] : [{ file, problem }];
+  } catch (error) {
+    return [{ file, problem: error instanceof Error ? error.message : String(error) }];
+  }
+}
+
+function changeOf(file: string | undefined, summary: string, read: () => Uint8Array): string | null {
+  if (file === undefined) return 'it is missing';
+  const [was, is] = [lengthIn(summary), statSync(file).size];
+  const change = was === is ? changeIn(read(), summary) : ({ kind: 'length', was, is } as const);
+  return change === null ? null : sentenceOf(change);
+}
+
+function sentenceOf(change: Change): string {
+  const hex = (byte: number): string => `0x${byte.toString(16).padStart(2, '0')}`;
+  switch (change.kind) {
+    case 'byte':
+      return `the byte at offset ${change.at} (line ${change.line}) was ${hex(change.was)} and is ${hex(change.is)}`;
+    case 'length':
+      return `it had ${change.was} bytes and has ${change.is}`;
+    case 'more':
+      return 'more than one byte has changed';
+  }
+}
+
+function unproven(paths: readonly string[], read: Read, genesis: Genesis): readonly ExportFault[] {
+  const unsigned = faultOf('checkpoint', () => {
+    const followed = membersOf(genesis, read('members'), read('checkpoint'));
+    if (!followed.ok) return followed.detail;
+    const signed = verifyCheckpoint(read('checkpoint'), followed.policy, nodeVerifier);
+    return signed.ok ? null : `it is not published under this genesis: ${signed.reasons.join(', ')}`;
+  });
+  if (unsigned.length > 0) return unsigned;
+  const checkpoint = checkpointIn(read('checkpoint'));
+  const records = new Set(paths.flatMap((path) => /^records\/[^.]*/.exec(path) ?? []));
+  let documents: ReadonlyMap<string, ListedDocument> = new Map();
+  return [
+    ...[...records].flatMap((name) => faultOf(`${name}.cbor`, () => recordFault(name, read, checkpoint))),
+    ...faultOf('documents.json', () => {
+      const items = JSON.parse(new TextDecoder().decode(read('documents.json'))) as readonly ListedDocument[];
+      documents = new Map(items.map((item) => [item.path, item]));
+      return null;
+    }),
+    ...paths
+      .filter((path) => path.startsWith('documents/'))
+      .flatMap((path) => faultOf(path, () => documentFault(documents.get(path), read))),
+  ];
+}
+
+function recordFault(name: string, read: Read, { size, root }: Checkpoint): string | null {
+  const leaf = read(`${name}.cbor`);
+  const { index, path } = parseTlogProof(read(`${name}.tlog-proof`));
+  const reached = inclusionRoot(index, size, leafHash(leaf), path);
+  if (name !== `records/${index}` || reached === null || !equalBytes(reached, root))
+    return 'it is not this record of the signed log';
+  return equalBytes(read(`${name}.json`), readableRecord(leaf))
+    ? null
+    : `${name}.json does not say what it says`;
+}
+
+function documentFault(listed: ListedDocument | undefined, read: Read): string | null {
+  if (listed === undefined) return 'documents.json does not name it';
+  const salt = Buffer.from(listed.salt, 'hex');
+  const hash = sha256(concat([salt, read(listed.path)]));
+  // A longer salt could swallow the beginning of the document.
+  const isNamed =
+    salt.length === 16 && Buffer.from(read(`records/${listed.record}.cbor`)).includes(Buffer.from(hash));
+  return isNamed ? null : `it is not a document that record ${listed.record} names`;
+}

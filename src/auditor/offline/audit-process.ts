@@ -1,0 +1,21 @@
+/** The process in which ./auditor.ts has directories verified. */
+
+import { auditDirectory } from './audit.js';
+import type { AuditorAnswer, AuditorQuestion, Verified } from './auditor.js';
+import { nowAndThen } from '../progress.js';
+
+process.on('message', ({ options, scratch }: AuditorQuestion) => {
+  // A storage engine makes copies of its own, in the temporary directory.
+  process.env['TMPDIR'] = scratch;
+  const progress = nowAndThen((verified) => answer({ verified }));
+  auditDirectory(options, progress).then(
+    (report) => answer({ report }),
+    (error: unknown) => answer({ failure: error instanceof Error ? error.message : String(error) }),
+  );
+});
+// The parent process has ended: nobody waits for the answer.
+process.on('disconnect', () => process.exit(0));
+
+function answer(message: AuditorAnswer | Verified): void {
+  process.send?.(message);
+}

@@ -1,0 +1,75 @@
+/**
+ * Verification of a copied data directory or a backup, offline: from nothing but its bytes and the genesis that the auditor trusts. This
+ * opens it; ./checks.ts says what is checked.
+ *
+ * Nothing is written into the directory: the databases are opened on a private copy, because RocksDB starts a log file
+ * even when it opens for reading.
+ */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Backup, isBackup, openForInspection, StoreError, type DataDirectory } from '../../store/index.js';
+import { gap } from '../audit-report.js';
+import { auditedBackup, auditedDirectory } from './audited.js';
+import { DirectoryAudit, type DirectoryAuditOptions } from './checks.js';
+import { copyInto, requireDataDirectory } from './copy.js';
+import { storeFinding, unopened, type DirectoryReport } from './report.js';
+import type { TellProgress } from '../progress.js';
+
+/**
+ * Runs in this process, which a storage engine may abort when it meets a damaged table; ./auditor.ts survives that.
+ *
+ * @param progress told of every leaf
+ * @returns a report whatever is in the directory
+ * @throws StoreError DIRECTORY_NOT_FOUND when it is no data directory at all
+ */
+export async function auditDirectory(
+  options: DirectoryAuditOptions,
+  progress: TellProgress = () => undefined,
+): Promise<DirectoryReport> {
+  requireDataDirectory(options.path);
+  if (isBackup(options.path)) return auditBackup(options, progress);
+  const copy = mkdtempSync(join(tmpdir(), 'taa-audit-'));
+  try {
+    try {
+      copyInto(copy, options.path);
+    } catch (error) {
+      if (error instanceof StoreError) return unopened(storeFinding(error, copy, options.path));
+      const detail = `it cannot be copied for inspection: ${(error as Error).message}; check that TMPDIR has room`;
+      return unopened(gap('DIRECTORY_UNUSABLE', options.path, detail));
+    }
+    return await auditCopy(copy, options, progress);
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+async function auditCopy(
+  copy: string,
+  options: DirectoryAuditOptions,
+  progress: TellProgress,
+): Promise<DirectoryReport> {
+  let directory: DataDirectory;
+  try {
+    directory = await openForInspection(copy);
+  } catch (error) {
+    return unopened(storeFinding(error, copy, options.path));
+  }
+  try {
+    return await new DirectoryAudit(auditedDirectory(directory), options, progress).run();
+  } finally {
+    // Nothing was written, so nothing is lost if a damaged database does not close cleanly.
+    await directory.close().catch(() => undefined);
+  }
+}
+
+async function auditBackup(options: DirectoryAuditOptions, progress: TellProgress): Promise<DirectoryReport> {
+  let backup: Backup;
+  try {
+    backup = await Backup.open(options.path);
+  } catch (error) {
+    return unopened(storeFinding(error, options.path, options.path));
+  }
+  return new DirectoryAudit(auditedBackup(backup), options, progress).run();
+}

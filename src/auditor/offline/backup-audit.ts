@@ -1,0 +1,36 @@
+/** The documents and copies of keys in a backup. It has to hold every document: no other node stands behind it. */
+
+import { AuthorityError } from '../../authority/errors.js';
+import { restoreAuthority } from '../../authority/authority.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import { hexOf } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { verifyKeyFiles } from '../../store/backup-key-files.js';
+import { StoreError, type Backup } from '../../store/index.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { damage, gap, type AuditFinding } from '../audit-report.js';
+
+/** Each document that the state names is there, and is what its hash says. That the state is right, the replay shows. */
+export async function documentFindings(backup: Backup, genesis: Genesis): Promise<readonly AuditFinding[]> {
+  const deps = { verifier: nodeVerifier, statements: statementCodec };
+  const held = new Map(backup.head.documents.map((name) => [hexOf(name.hash), name]));
+  const { damaged } = await verifyKeyFiles(backup.path);
+  const findings = damaged.map(({ name, problem }) => damage('BACKUP_DAMAGED', name, `${name} ${problem}`));
+  try {
+    for (const [hash, { leaf }] of restoreAuthority(backup.head.image.state, genesis, deps).register()
+      .documents) {
+      const name = held.get(hash);
+      const where = `document of leaf ${leaf}`;
+      if (name === undefined) findings.push(gap('documentMissing', where, `the node did not have ${hash}`));
+      else
+        await backup.contents('documents', name).catch((error: unknown) => {
+          if (!(error instanceof StoreError)) throw error;
+          findings.push(damage(error.code, where, error.what));
+        });
+    }
+  } catch (error) {
+    if (!(error instanceof AuthorityError)) throw error;
+    findings.push(gap('notLookedAt', 'documents', error.message));
+  }
+  return findings;
+}

@@ -1,0 +1,308 @@
+/**
+ * What is checked of a data directory, once it is open:
+ *
+ *   1. every small file, seal, tile, bundle, body and entry is what was written (src/store);
+ *   2. the leaves make the tree; published checkpoints and the witness were signed for this tree (../checks/ledger-verification.ts);
+ *   3. the consensus log, replayed through the same state machine from the birth or from a published snapshot, makes the same
+ *      leaves, the image's state byte for byte, and reaches every tree that was cosigned.
+ *
+ * A backup is verified in the same way, together with its documents.
+ */
+
+import { checkBody } from '../../audit/fill.js';
+import { decodeKept } from '../../audit/kept-snapshot.js';
+import type { LedgerImage, LedgerOrigin, WitnessState } from '../../audit/storage.js';
+import type { DetachedBody } from '../../audit/types.js';
+import { TreeEdge } from '../../audit/tree.js';
+import { asked, StoreError } from '../../store/index.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { integerOf } from '../../verify/log/audit-records.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { decode } from '../../base/cbor.js';
+import { isMap } from '../../base/cbor-reader.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
+import { leafHash } from '../../verify/log/merkle.js';
+import { bodiesLeftOut, damage, gap, otherBody, verdictOf, type AuditFinding } from '../audit-report.js';
+import type { Audited } from './audited.js';
+import { CheckpointsAhead } from '../checks/checkpoints-ahead.js';
+import { unopened, type DirectoryReport } from './report.js';
+import { HistoryCheck } from '../checks/history-check.js';
+import { KeptCheckpoints, type KeptCheckpoint } from '../checks/kept-checkpoints.js';
+import { verifyLedger, type LedgerReport } from '../checks/ledger-verification.js';
+import type { TellProgress } from '../progress.js';
+import { RecordChecks } from '../checks/record-checks.js';
+import { replayLog, type Replayed } from '../checks/replay.js';
+
+export interface DirectoryAuditOptions {
+  readonly path: string;
+  /** The trusted genesis. Null takes the directory's own word for it, which only shows that it fits itself. */
+  readonly genesis: VerifiedGenesis | null;
+  /** Checkpoint notes kept from earlier: this log must contain their trees. */
+  readonly earlier?: readonly KeptCheckpoint[];
+}
+
+/** How long after the last published checkpoint records may still come; more of them are suspicious. */
+const UNPUBLISHED_FOR = 600n * NS_PER_S;
+
+function timeIn(leaf: Uint8Array): bigint | null {
+  const record = decode(leaf);
+  return isMap(record) ? integerOf(record.get('time')) : null;
+}
+
+export class DirectoryAudit {
+  readonly #directory: Audited;
+  readonly #trusted: VerifiedGenesis | null;
+  readonly #findings: AuditFinding[] = [];
+  readonly #earlier: KeptCheckpoints;
+  readonly #progress: TellProgress;
+  /** The node began with a snapshot and had not fetched all that stands before it. */
+  #isBeingFilled = false;
+  /** Cluster time of the last leaf that a published checkpoint covers. */
+  #publishedAt: bigint | null = null;
+  readonly #history: HistoryCheck;
+  /** Of the leaves so far, as long as a kept checkpoint lies ahead. */
+  readonly #edge = new TreeEdge();
+
+  constructor(directory: Audited, { path, genesis, earlier }: DirectoryAuditOptions, progress: TellProgress) {
+    this.#progress = progress;
+    this.#directory = directory;
+    this.#trusted = genesis;
+    this.#earlier = new KeptCheckpoints(earlier ?? []);
+    this.#history = new HistoryCheck(path);
+  }
+
+  async run(): Promise<DirectoryReport> {
+    const { about: own, seals, ledger } = this.#directory;
+    const genesis = this.#genesis();
+    const about = {
+      ...own,
+      cluster: own.cluster ?? genesis?.genesis.clusterId ?? '',
+      genesis: genesis === null ? '' : hexOf(genesis.hash),
+    };
+    for (const [where, verify] of Object.entries(seals)) await this.#attempt(where, verify);
+    if (genesis === null)
+      return {
+        ...unopened(gap('notLookedAt', 'records', 'without a genesis')),
+        ...this.#verdict(),
+        directory: about,
+      };
+    const checks = new RecordChecks(genesis.genesis);
+    const witness = await this.#attempt('witness', this.#directory.witness);
+    await this.#lookAtOrigin();
+    const report = await this.#ledger(checks, witness ?? null);
+    const image = await this.#attempt('image', () =>
+      asked<LedgerImage | null>((done) => ledger.loadImage(done)),
+    );
+    const replayed = await this.#replay(genesis, checks, report, witness ?? null, image ?? null);
+    await this.#bodies(checks, replayed);
+    for (const finding of await this.#directory.documents(genesis.genesis)) this.#find(finding);
+    const head = replayed?.head ?? report.head;
+    this.#comparePublished(report.published, checks.counts.period?.to ?? null);
+    this.#compareEarlier(checks, head.size);
+    const checkpoint = await this.#newest(report.published, head.size);
+    return {
+      ...this.#verdict(),
+      head,
+      published: report.published,
+      ...(checkpoint === null ? {} : { checkpoint }),
+      records: checks.counts,
+      directory: about,
+      log:
+        replayed === null
+          ? null
+          : {
+              lastIndex: replayed.lastIndex,
+              replayedAfter: replayed.beganAfter,
+              replayedTo: replayed.appliedIndex,
+            },
+      witnessed: witness?.size ?? null,
+      checkpoints: report.checkpoints,
+    };
+  }
+
+  #verdict() {
+    return { verdict: verdictOf(this.#findings), findings: this.#findings };
+  }
+
+  /** The genesis in the directory must verify, and be the trusted one. */
+  #genesis(): VerifiedGenesis | null {
+    try {
+      const own = verifyGenesis(this.#directory.genesis, nodeVerifier);
+      const { cluster } = this.#directory.about;
+      if (cluster !== null && own.genesis.clusterId !== cluster) {
+        this.#find(damage('genesisMismatch', 'identity', 'it names another cluster than the genesis'));
+      }
+      if (this.#trusted !== null && !equalBytes(own.hash, this.#trusted.hash)) {
+        this.#find(
+          damage(
+            'genesisMismatch',
+            'genesis',
+            'the directory is of another cluster than the trusted genesis',
+          ),
+        );
+      }
+      return own;
+    } catch (error) {
+      if (!(error instanceof GenesisError)) throw error;
+      this.#find(damage(error.code, 'genesis', error.message));
+      return null;
+    }
+  }
+
+  async #lookAtOrigin(): Promise<void> {
+    const origin = await this.#attempt('ledger', () =>
+      asked<LedgerOrigin | null>((done) => this.#directory.ledger.loadOrigin(done)),
+    );
+    this.#isBeingFilled = origin != null && origin.next !== null;
+    if (!this.#isBeingFilled) return;
+    const detail =
+      'this node was still fetching old records from the others: copy another node, or this one later';
+    this.#find(gap('stillFetched', 'ledger', detail));
+  }
+
+  async #ledger(checks: RecordChecks, witness: WitnessState | null): Promise<LedgerReport> {
+    const { ledger } = this.#directory;
+    const checkpoints = new CheckpointsAhead(ledger, (size) => checks.policyAt(size));
+    const store: Parameters<typeof verifyLedger>[0] = {
+      loadImage: (done) => ledger.loadImage(done),
+      readBundle: (index, done) => ledger.readBundle(index, done),
+      readTile: (level, index, done) => ledger.readTile(level, index, done),
+      readCheckpoint: (size, done) => checkpoints.readCheckpoint(size, done),
+    };
+    const report = await verifyLedger(store, {
+      policyAt: (size) => checks.policyAt(size),
+      verifier: checkpoints,
+      witness,
+      inspect: (index, leaf) => this.#inspect(checks, index, leaf),
+      isBeingFilled: this.#isBeingFilled,
+    }).finally(() => checkpoints.close());
+    for (const { code, where, detail } of report.findings) {
+      // What lies beyond the stored tree is for the replay to reach.
+      if (!code.startsWith('behind')) this.#find(damage(code, where, detail));
+    }
+    return report;
+  }
+
+  #inspect(checks: RecordChecks, index: number, leaf: Uint8Array): string | null {
+    // After a missing leaf no tree can be compared any more.
+    if (index < this.#earlier.size && index === this.#edge.size) {
+      this.#edge.append(leafHash(leaf), () => undefined);
+      this.#earlier.pass(this.#edge);
+    }
+    this.#progress(index + 1);
+    const refusal = checks.inspect(index, leaf);
+    // A record that cannot be read is a finding already.
+    const finding = refusal === null ? this.#history.take(index, leaf) : null;
+    if (finding !== null) this.#find(finding);
+    return refusal;
+  }
+
+  #compareEarlier(checks: RecordChecks, size: number): void {
+    const findings = this.#earlier.findings(size, checks, (kept) => {
+      const detail = `it covers ${kept.size} leaves, the directory only ${size}: the copy is older, or the log was rolled back. Keep this checkpoint: it is the proof`;
+      return gap('beyondLog', kept.name, detail);
+    });
+    for (const finding of findings) this.#find(finding);
+  }
+
+  /**
+   * Nobody has signed the records after the last checkpoint, so anybody could have added them. A cluster that commits publishes
+   * within moments: a stopped node has some seconds of such records at most.
+   */
+  #comparePublished(published: number, last: TaiNs | null): void {
+    if (published === 0) {
+      // Who signs may stand in a record that was not fetched yet.
+      if (!this.#isBeingFilled)
+        this.#find(gap('notPublished', 'checkpoint', 'no majority has signed any part of this log'));
+      return;
+    }
+    const time = this.#publishedAt;
+    if (time === null || last === null || last - time <= UNPUBLISHED_FOR) return;
+    const minutes = (last - time) / (60n * NS_PER_S);
+    const detail = `nobody has signed the records of the last ${minutes} minutes; compare them with another node's copy`;
+    this.#find(gap('notPublished', `leaf ${published}`, detail));
+  }
+
+  /** The published checkpoint for the auditor to keep; null if one kept earlier covers more, or if it covers more than was verified. */
+  async #newest(published: number, verified: number): Promise<Uint8Array | null> {
+    if (published === 0 || published > verified || this.#earlier.size > published) return null;
+    const note = await this.#attempt('checkpoint', () =>
+      asked<Uint8Array | null>((done) => this.#directory.ledger.readCheckpoint(published, done)),
+    );
+    return note ?? null;
+  }
+
+  async #replay(
+    { genesis }: VerifiedGenesis,
+    checks: RecordChecks,
+    report: LedgerReport,
+    witness: WitnessState | null,
+    image: LedgerImage | null,
+  ): Promise<Replayed | null> {
+    const kept = await this.#attempt('kept snapshot', () =>
+      asked<Uint8Array | null>((done) => this.#directory.ledger.loadKept(done)),
+    );
+    const replayed = await this.#attempt('raft', () =>
+      replayLog({
+        log: this.#directory.log,
+        store: this.#directory.ledger,
+        genesis,
+        stored: report.head,
+        witness,
+        image,
+        kept: kept == null ? null : decodeKept(kept),
+        published: report.published,
+        leaf: (index, leaf) => {
+          if (index === report.published - 1) this.#publishedAt = timeIn(leaf);
+          if (index >= report.head.size) {
+            const refusal = this.#inspect(checks, index, leaf);
+            if (refusal !== null) this.#find(damage('leafRefused', `leaf ${index}`, refusal));
+          }
+        },
+      }),
+    );
+    for (const finding of replayed?.findings ?? []) this.#find(finding);
+    return replayed ?? null;
+  }
+
+  /** Every body that a record names must be stored, or come from log entries that the ledger had not written yet. */
+  async #bodies(checks: RecordChecks, replayed: Replayed | null): Promise<void> {
+    for (const [hash, leaf] of checks.bodies) {
+      if (replayed?.unwrittenBodies.has(hash) === true) continue;
+      const body = await this.#attempt(`body of leaf ${leaf}`, () =>
+        asked<DetachedBody | null>((done) => this.#directory.ledger.readBody(Buffer.from(hash, 'hex'), done)),
+      );
+      if (body === null && !this.#isBeingFilled)
+        this.#find(damage('bodyMissing', `leaf ${leaf}`, `the body ${hash} is missing`));
+      if (body == null) continue;
+      if (!checkBody(body)) {
+        this.#find(otherBody(`leaf ${leaf}`, hash));
+        continue;
+      }
+      const refused = checks.inspectBody(hash, body.bytes);
+      if (refused !== null) this.#find(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
+    }
+    for (const { leaf, detail } of checks.finalFaults())
+      this.#find(damage('leafRefused', `leaf ${leaf}`, detail));
+    this.#findings.push(...bodiesLeftOut(checks));
+  }
+
+  /** Undefined on failure, which becomes a finding. @throws what is not about the directory */
+  async #attempt<T>(where: string, work: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      const known = this.#findings.some(
+        ({ code, detail }) => code === error.code && detail === error.message,
+      );
+      if (!known) this.#find(damage(error.code, where, error.message));
+      return undefined;
+    }
+  }
+
+  #find(finding: AuditFinding): void {
+    this.#findings.push(finding);
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * The newest records of some kind in a copied data directory. Its history says where they are, as far as it has one of this log; the rest
+ * of the log is read, from its end and only once. Whether a history leaves anything out, `taactl audit verify` checks.
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import { Picker } from '../../base/cbor-pick.js';
+import type { Question } from '../../compliance/core/past.js';
+import { STRETCH, type Stretch } from '../../history/stretch.js';
+import { subjectKeys, subjectOf, type RecordFilter } from '../../history/subject.js';
+import { matching, SubjectList } from '../../history/subject-list.js';
+import { historyIn, StretchFiles } from '../../store/index.js';
+import { isDamage } from '../../store/history-files/segment-files.js';
+import { leafHash } from '../../verify/log/merkle.js';
+import type { DirectoryLog } from './log.js';
+
+type Index = Pick<Stretch, 'leavesAbout'>;
+
+const picker = new Picker(subjectKeys);
+
+export class CopiedHistory {
+  readonly #log: Pick<DirectoryLog, 'leaves' | 'page'>;
+  readonly #size: number;
+  readonly #length: number;
+  readonly #files: StretchFiles;
+  /** By the number of the stretch. */
+  readonly #indexes = new Map<number, Promise<Index>>();
+
+  /** @param size of the log that is asked @param length of a stretch */
+  constructor(directory: string, log: Pick<DirectoryLog, 'leaves' | 'page'>, size: number, length = STRETCH) {
+    this.#log = log;
+    this.#size = size;
+    this.#length = length;
+    this.#files = new StretchFiles(historyIn(directory), length);
+  }
+
+  /** Ascending. */
+  async newest({
+    filter,
+    limit,
+    start,
+    oldest = false,
+  }: Question): Promise<readonly { index: number; leaf: Uint8Array }[]> {
+    let found: readonly number[] = [];
+    const [first, last] = [Math.floor(start / this.#length), Math.ceil(this.#size / this.#length) - 1];
+    for (let read = 0; read <= last - first && found.length < limit; read++) {
+      const leaves = (await this.#leavesIn(oldest ? first + read : last - read, filter)).filter(
+        (leaf) => leaf >= start,
+      );
+      found = oldest
+        ? [...found, ...leaves.slice(0, limit)].slice(0, limit)
+        : [...leaves.slice(-limit), ...found].slice(-limit);
+    }
+    const records = [];
+    for (const index of found) records.push({ index, leaf: await this.#leaf(index) });
+    return records;
+  }
+
+  close(): void {
+    this.#files.close();
+  }
+
+  async #leavesIn(number: number, filter: RecordFilter): Promise<readonly number[]> {
+    const index = this.#indexes.get(number) ?? this.#stored(number);
+    this.#indexes.set(number, index);
+    const found = await index;
+    try {
+      return found.leavesAbout(filter);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      // Another question may have found the damage first.
+      if (this.#indexes.get(number) === index) this.#indexes.set(number, this.#read(number));
+      return this.#leavesIn(number, filter);
+    }
+  }
+
+  async #stored(number: number): Promise<Index> {
+    const outline = this.#files.outline(number);
+    if (outline === null || outline.end > this.#size) return this.#read(number);
+    const isOfThisLog = equalBytes(outline.lastHash, leafHash(await this.#leaf(outline.end - 1)));
+    return isOfThisLog ? this.#files.stretch(outline) : this.#read(number);
+  }
+
+  async #read(number: number): Promise<Index> {
+    const first = number * this.#length;
+    const list = new SubjectList();
+    for await (const { leaf } of this.#log.leaves(first, Math.min(first + this.#length, this.#size)))
+      list.add(subjectOf(picker.pick(leaf)));
+    const kept = { subjects: list.subjects, places: Uint16Array.from(list.places) };
+    return { leavesAbout: (filter) => matching(kept, filter).map((record) => first + record) };
+  }
+
+  async #leaf(index: number): Promise<Uint8Array> {
+    const [leaf = new Uint8Array(0)] = await this.#log.page(index, 1);
+    return leaf;
+  }
+}

@@ -1,0 +1,89 @@
+/** Finding a data directory, and making the private copy on which its databases are opened. */
+
+import { closeSync, cpSync, linkSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { isBackup, StoreError } from '../../store/index.js';
+
+/** @throws StoreError DIRECTORY_NOT_FOUND, DIRECTORY_UNUSABLE */
+export function requireDataDirectory(path: string): void {
+  // Either file shows that it is, or was, a data directory.
+  if (isThere(join(path, 'VERSION')) || isThere(join(path, 'identity')) || isBackup(path)) return;
+  throw new StoreError(
+    'DIRECTORY_NOT_FOUND',
+    `${path} is not a data directory`,
+    'Name the directory that holds VERSION, identity, raft and ledger, or one that taad backup wrote',
+  );
+}
+
+/** A directory that this account may not enter must not be reported as missing. @throws StoreError DIRECTORY_UNUSABLE */
+function isThere(file: string): boolean {
+  try {
+    return statSync(file, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    if (!isForbidden(error)) return false;
+    throw notReadable(file, error);
+  }
+}
+
+const isForbidden = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EACCES';
+
+const notReadable = (file: string, cause: unknown): StoreError =>
+  new StoreError(
+    'DIRECTORY_UNUSABLE',
+    `this account may not read ${file}`,
+    'Run this as the account that owns it (sudo -u), or give a copy of it to yours (sudo chown -R)',
+    cause,
+  );
+
+/** The index first: of a running node the copied tree is then the newer one, and has all that the index speaks of. */
+const databases = ['raft', 'ledger/index', 'ledger/tree'];
+const files = ['VERSION', 'identity', 'genesis', 'guard', 'witness'];
+
+/**
+ * Tables never change once written, so hard links suffice on the same volume; everything else is copied. Synchronously: this
+ * process has nothing else to do, and waking a thread for each step costs more than the step.
+ * @throws StoreError DIRECTORY_UNUSABLE for what this account may not read: skipped, it would look lost
+ */
+export function copyInto(copy: string, path: string): void {
+  for (const name of files) {
+    if (isThere(join(path, name))) copyOne(join(path, name), join(copy, name));
+  }
+  for (const database of databases) {
+    const from = join(path, database);
+    if (!isThere(from)) continue;
+    const to = join(copy, database);
+    mkdirSync(to, { mode: 0o700, recursive: true });
+    for (const name of namesIn(from)) {
+      if (name === 'LOCK') continue;
+      const [source, target] = [join(from, name), join(to, name)];
+      if (!/\.(ldb|sst)$/.test(name) || !linked(source, target)) copyOne(source, target);
+    }
+  }
+}
+
+function namesIn(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory);
+  } catch (error) {
+    throw isForbidden(error) ? notReadable(directory, error) : error;
+  }
+}
+
+function copyOne(source: string, target: string): void {
+  try {
+    cpSync(source, target, { recursive: true });
+  } catch (error) {
+    throw isForbidden(error) ? notReadable(source, error) : error;
+  }
+}
+
+function linked(source: string, target: string): boolean {
+  try {
+    // The owner can link even a file that it may not read.
+    closeSync(openSync(source, 'r'));
+    linkSync(source, target);
+    return true;
+  } catch {
+    return false;
+  }
+}

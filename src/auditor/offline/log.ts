@@ -1,0 +1,124 @@
+/** The audit log in a copied data directory, read like that of a running node: evidence may be needed when no node runs any more. */
+
+import { Ledger } from '../../audit/ledger.js';
+import type { LedgerImage } from '../../audit/storage.js';
+import type { DetachedBody } from '../../audit/types.js';
+import type { Authority } from '../../authority/api.js';
+import { restoreAuthority } from '../../authority/authority.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import { asked, Backup, isBackup, openForInspection } from '../../store/index.js';
+import { hexOf } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { encodeMembershipSteps } from '../../verify/members/membership-chain.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { copyInto, requireDataDirectory } from './copy.js';
+import { addLastRecords, type LedgerState } from './last-records.js';
+import { checkpointIn } from '../evidence/leaf-proof.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import type { LogSource } from '../evidence/receipt.js';
+import { withScratch } from './scratch.js';
+
+/** Leaves that are read at once. */
+const PAGE = 256;
+
+/** What can be read of a log without a running node. */
+export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
+
+/** With the devices on the register, because people know their names and the log only ids. */
+interface CopiedLog extends DirectoryLog {
+  readonly devices: readonly NamedDevice[];
+  /** The state at the end of the log. */
+  readonly authority: Authority;
+  readonly genesis: Genesis;
+  readonly genesisFile: Uint8Array;
+  /** Size of the newest checkpoint; 0 without one. */
+  readonly published: number;
+}
+interface NamedDevice {
+  readonly device: string;
+  readonly identity: string;
+}
+
+/** Nothing is written into the directory: its databases are opened on a private copy. @throws StoreError */
+export async function withDirectoryLog<T>(path: string, work: (log: CopiedLog) => Promise<T>): Promise<T> {
+  requireDataDirectory(path);
+  if (isBackup(path)) return work(await logIn(await Backup.open(path)));
+  return withScratch('taa-log-', async (copy) => {
+    copyInto(copy, path);
+    const directory = await openForInspection(copy);
+    try {
+      return await work(await logIn(directory));
+    } finally {
+      await directory.close();
+    }
+  });
+}
+
+/** What a data directory and a backup have in common. */
+type Stored = Pick<Backup, 'ledger' | 'log' | 'genesis'>;
+
+/** The ledger as the node wrote it, completed with what it had committed after that. */
+async function latestOf(
+  { ledger: store, log, genesis }: Stored,
+  image: LedgerImage,
+): Promise<LedgerState & { readonly bodies: ReadonlyMap<string, DetachedBody> }> {
+  const written = (): LedgerState => ({
+    ledger: Ledger.restore(image, store),
+    authority: restoreAuthority(image.state, verifyGenesis(genesis, nodeVerifier).genesis, {
+      verifier: nodeVerifier,
+      statements: statementCodec,
+    }),
+    appliedIndex: image.appliedIndex,
+  });
+  const state = written();
+  const newest = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  const published = newest === null ? null : checkpointIn(newest);
+  if (published === null || published.size <= image.size) return { ...state, bodies: new Map() };
+  // `taactl audit verify` reports what is wrong with a log.
+  const bodies = await addLastRecords(log, state, published).catch(() => null);
+  return bodies === null ? { ...written(), bodies: new Map() } : { ...state, bodies };
+}
+
+async function logIn(directory: Stored): Promise<CopiedLog> {
+  const { ledger: store } = directory;
+  const image = await asked<LedgerImage | null>((done) => store.loadImage(done));
+  if (image === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
+  const { ledger, authority, bodies } = await latestOf(directory, image);
+  const { size } = ledger;
+  const read = (start: number, count: number): Promise<readonly Uint8Array[]> =>
+    asked((done) => ledger.leaves(start, Math.min(count, size - start), done));
+  const newest = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  return {
+    authority,
+    genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
+    genesisFile: directory.genesis,
+    published: newest === null ? 0 : checkpointIn(newest).size,
+    devices: authority.devices().map(({ id, identity }) => ({ device: id, identity })),
+    size: () => Promise.resolve(size),
+    page: async (start, count) => (start < size ? await read(start, count) : []),
+    leaves: async function* (start, end) {
+      for (let index = start; index < end;)
+        for (const leaf of await read(index, Math.min(PAGE, end - index))) yield { index: index++, leaf };
+    },
+    checkpoint: async (minSize) => {
+      const note = await asked<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));
+      const covered = note === null ? Infinity : checkpointIn(note).size;
+      if (note === null || covered > size)
+        throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');
+      const steps = authority.membershipSteps(covered);
+      const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+      return { note, size: covered, members };
+    },
+    inclusionProof: async (index, of) => ({
+      leaf: await asked<Uint8Array>((done) => ledger.leaf(index, done)),
+      path: await asked<readonly Uint8Array[]>((done) => ledger.inclusionProof(index, of, done)),
+    }),
+    body: async (hash) => {
+      const found =
+        bodies.get(hexOf(hash)) ?? (await asked<DetachedBody | null>((done) => store.readBody(hash, done)));
+      if (found === null) throw new RpcError('NOT_FOUND', 'this body is not in the directory');
+      return { salt: found.salt, body: found.bytes };
+    },
+  };
+}

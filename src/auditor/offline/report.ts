@@ -1,0 +1,75 @@
+/** What the verification of a data directory or a backup reports, also of one that cannot be opened. */
+
+import { join } from 'node:path';
+import { StoreError, type StoreErrorCode } from '../../store/index.js';
+import { damage, gap, verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
+import type { RecordCounts } from '../checks/record-checks.js';
+
+export interface DirectoryReport extends AuditReport {
+  readonly directory: {
+    readonly cluster: string;
+    readonly node: string;
+    readonly incarnation: string;
+    readonly engine: string;
+    /** SHA-256 of the genesis document in it. */
+    readonly genesis: string;
+  } | null;
+  readonly log: {
+    readonly lastIndex: number;
+    /** The replay began after this entry, from a published snapshot; 0: from the birth of the cluster. */
+    readonly replayedAfter: number;
+    /** Last entry that was replayed; later ones are not known to be committed. */
+    readonly replayedTo: number;
+  } | null;
+  /** Size of the last tree that this node cosigned. */
+  readonly witnessed: number | null;
+  readonly checkpoints: number;
+}
+
+const emptyHead = { size: 0, root: new Uint8Array(32) };
+const nothing: RecordCounts = {
+  records: 0,
+  byType: {},
+  certificates: 0,
+  devices: 0,
+  period: null,
+  recoveries: [],
+  alarming: [],
+};
+
+/** The report of a directory that could not be opened. */
+export function unopened(finding: AuditFinding): DirectoryReport {
+  return {
+    verdict: verdictOf([finding]),
+    head: emptyHead,
+    published: 0,
+    records: nothing,
+    findings: [finding],
+    directory: null,
+    log: null,
+    witnessed: null,
+    checkpoints: 0,
+  };
+}
+
+/** Not damage, but conditions under which nothing can be verified; the operator can remove them. */
+const cannotSay: readonly StoreErrorCode[] = [
+  'BACKUP_NOT_FOUND',
+  'BACKUP_NEWER_VERSION',
+  'DIRECTORY_NEWER_VERSION',
+  'DIRECTORY_OLDER_VERSION',
+  'DIRECTORY_UNUSABLE',
+  'DIRECTORY_LOCKED',
+  'STORAGE_LOCKED',
+  'STORAGE_FAILED',
+  'ENGINE_UNAVAILABLE',
+];
+
+/** @throws what is not about the directory */
+export function storeFinding(error: unknown, copy: string, path: string): AuditFinding {
+  if (!(error instanceof StoreError)) throw error;
+  const text = error.message.replaceAll(copy, path);
+  // It has an identity, so it is a data directory: its VERSION is lost.
+  if (error.code === 'DIRECTORY_NOT_FOUND') return damage('DIRECTORY_DAMAGED', join(path, 'VERSION'), text);
+  return cannotSay.includes(error.code) ? gap(error.code, path, text) : damage(error.code, path, text);
+}

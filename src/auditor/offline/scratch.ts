@@ -1,0 +1,34 @@
+/** A private temporary directory that is removed after the work, also when a signal ends the process. */
+
+import { tmpdir } from 'node:os';
+import { openScratch, StoreError, type Scratch } from '../../store/index.js';
+
+/**
+ * @param ending ends what may still write there, before the directory is removed
+ * @throws StoreError DIRECTORY_UNUSABLE
+ */
+export async function withScratch<T>(
+  prefix: string,
+  work: (directory: string) => Promise<T>,
+  ending?: () => void,
+): Promise<T> {
+  const { directory, remove } = opened(prefix, ending);
+  try {
+    return await work(directory);
+  } finally {
+    remove();
+  }
+}
+
+function opened(prefix: string, ending?: () => void): Scratch {
+  try {
+    return openScratch(prefix, undefined, ending);
+  } catch (cause) {
+    throw new StoreError(
+      'DIRECTORY_UNUSABLE',
+      `no private directory can be made in ${tmpdir()}: ${(cause as Error).message}`,
+      'Name one to which you may write, and which has room for a copy: TMPDIR=DIRECTORY',
+      cause,
+    );
+  }
+}

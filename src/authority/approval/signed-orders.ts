@@ -1,0 +1,214 @@
+/**
+ * Judges the orders that people signed. Invariants of this file: a signed statement takes effect at most once, only in its own
+ * cluster, only before it expires, and only if the signer's role allows it.
+ */
+
+import { taiNs, NS_PER_S, type TaiInterval, type TaiNs } from '../../time/types.js';
+import { isAllowed } from '../../base/allow-list.js';
+import { concat, equalBytes } from '../../base/bytes.js';
+import { parse } from '../../base/cbor-reader.js';
+import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { orderToBeSigned } from '../../verify/orders.js';
+import { personNamed, type Person } from '../../verify/members/people.js';
+import type { OrderCommand } from '../commands/commands.js';
+import {
+  detailsOf,
+  givenBy,
+  mayOrder,
+  orderIn,
+  type Order,
+  type OrderStatement,
+  type Submitted,
+} from '../orders/index.js';
+import { dateBackStop, isDated } from '../orders/stop-client.js';
+import { isOrderedStop } from '../recovery/hold.js';
+import { refuse, type CommandOutcome } from '../refusals.js';
+import { MAX_STATEMENTS, nonceKey, type State, type StatementMemory } from '../state.js';
+import type { Turn } from '../apply-context.js';
+import { carryOut, endOvertaken, propose, signaturesFor, voteOn } from './waiting-orders.js';
+
+/**
+ * How far ahead a statement may expire. Also how long after its expiry a stop order may be recorded that was carried
+ * out in time.
+ */
+export const MAX_LIFE = 86_400n * NS_PER_S;
+/** The latest instant that an image of the state can hold. */
+const LAST_INSTANT = taiNs((1n << 63n) - 1n);
+
+export function applySigned(turn: Turn, signed: OrderCommand): CommandOutcome {
+  const read = readSigned(turn.state, turn.deps.verifier, signed);
+  return read.ok ? applyStatement(turn, signed, read.signer, read.statement) : read.refusal;
+}
+
+type ReadSigned =
+  | { readonly ok: true; readonly signer: Person; readonly statement: OrderStatement }
+  | { readonly ok: false; readonly refusal: CommandOutcome };
+
+function readSigned(state: State, verifier: SignatureVerifier, signed: OrderCommand): ReadSigned {
+  const no = (...why: Parameters<typeof refuse>): ReadSigned => ({ ok: false, refusal: refuse(...why) });
+  const signer = personNamed(state.people.known, signed.signer);
+  if (signer === undefined) return no('SIGNER_UNKNOWN');
+  if (!isAllowed(signed.algorithm, 'command')) return no('ALGORITHM_NOT_ALLOWED');
+  // isAllowed knows only names of SignatureAlgorithm for this use.
+  const algorithm = signed.algorithm as SignatureAlgorithm;
+  const message = orderToBeSigned(signed.statement);
+  if (!verifier.verify(algorithm, signer.spki, message, signed.signature)) return no('SIGNATURE_INVALID');
+  const read = parse(() => orderIn(signed.statement, state.version));
+  // After the signature: only the holder of the key learns that the person is suspended.
+  const mayVote = signer.unconfirmed === true && read.ok && 'waiting' in read.value.order;
+  if (signer.suspended && !mayVote) return no('SIGNER_SUSPENDED');
+  if (!read.ok) return no('MALFORMED', `the statement cannot be read: ${read.error.code}`);
+  return { ok: true, signer, statement: read.value };
+}
+
+/** See `Authority.orderedStop`. */
+export function orderedStop(
+  state: State,
+  { clusterId }: Genesis,
+  verifier: SignatureVerifier,
+  signed: OrderCommand,
+  now: TaiInterval,
+): { readonly device: string; readonly reason: string } | null {
+  const read = readSigned(state, verifier, signed);
+  if (!read.ok) return null;
+  const { signer, statement } = read;
+  const { order, cluster, expires, nonce } = statement;
+  if (order.command !== 'stopClient' || !mayOrder(signer.role, order.command)) return null;
+  const isNew = !state.statements.has(nonceKey(nonce));
+  // Also true for an unknown device, which cannot be stopped either.
+  const device = state.devices.get(order.device)?.device;
+  const stands = device === undefined || (device.stop !== null && isOrderedStop(device.stop));
+  if (cluster !== clusterId || !isNew || expires <= now.earliest || stands) return null;
+  if (isTooLong(statement, now, state)) return null;
+  return { device: order.device, reason: order.reason };
+}
+
+/**
+ * Until when a statement can take effect and must be remembered. A stop order that a node carried out in time may be
+ * recorded up to a day after its expiry, because of an outage. It is remembered for that day as well, so that it cannot
+ * be replayed.
+ */
+function lastUse({ order, expires }: OrderStatement): TaiNs {
+  if (order.command !== 'stopClient') return expires;
+  return expires > LAST_INSTANT - MAX_LIFE ? LAST_INSTANT : taiNs(expires + MAX_LIFE);
+}
+
+/**
+ * From version 6 on a node acts on no order that lives longer than others may. So two days after any moment every stop
+ * that was carried out at it is on record, or never will be.
+ */
+const isTooLong = ({ expires }: OrderStatement, happened: TaiInterval, { version }: State): boolean =>
+  version >= 6 && expires - happened.latest > MAX_LIFE;
+
+/** For a stop order that a node carried out before it could be committed, the time of that act counts. */
+function isExpired(statement: OrderStatement, { time, happened }: Turn): boolean {
+  if (happened === undefined) return statement.expires <= time;
+  return statement.expires <= happened.earliest || lastUse(statement) <= time;
+}
+
+function applyStatement(
+  turn: Turn,
+  signed: OrderCommand,
+  signer: Person,
+  statement: OrderStatement,
+): CommandOutcome {
+  const { state, genesis } = turn;
+  if (statement.cluster !== genesis.clusterId) return refuse('WRONG_CLUSTER');
+  const digest = sha256(signed.statement);
+  const remembered = state.statements.get(nonceKey(statement.nonce));
+  if (remembered !== undefined) {
+    if (!equalBytes(remembered.digest, digest)) return refuse('NONCE_REUSED');
+    rememberEarlier(turn, signed, signer, statement, remembered);
+    return remembered.outcome;
+  }
+  if (turn.happened !== undefined && statement.order.command !== 'stopClient')
+    return refuse('MALFORMED', 'only a stop order may be recorded later');
+  if (isExpired(statement, turn)) return refuse('EXPIRED');
+  if (turn.happened !== undefined && isTooLong(statement, turn.happened, state))
+    return refuse('EXPIRY_TOO_FAR');
+  // The node that submits the statement may have lost or altered its detached body. That must not use up the statement.
+  if (!hasDetails(statement.order, signed)) return refuse('DETAILS_MISMATCH');
+  if (rememberedOf(signer, state) >= MAX_STATEMENTS) return refuse('TOO_MANY_STATEMENTS');
+  const outcome = judgeAndObey(turn, signed, signer, statement);
+  // A refused statement is used up as well. Otherwise somebody could keep it and submit it again when it would be accepted.
+  state.statements.set(nonceKey(statement.nonce), {
+    digest,
+    expires: lastUse(statement),
+    outcome,
+    signer: signer.name,
+    ...(state.version >= 6 && statement.order.command === 'stopClient' ? { since: startOf(turn) } : {}),
+  });
+  return outcome;
+}
+
+const startOf = ({ happened, time }: Turn): TaiNs => happened?.earliest ?? time;
+
+/** One node may have committed a stop order that another one had carried out earlier, without being able to say so. */
+function rememberEarlier(
+  turn: Turn,
+  signed: OrderCommand,
+  signer: Person,
+  statement: OrderStatement,
+  remembered: StatementMemory,
+): void {
+  const { state, happened } = turn;
+  const { outcome, since } = remembered;
+  const { order, nonce } = statement;
+  if (order.command !== 'stopClient' || !isDated(happened) || since === undefined) return;
+  if (!outcome.ok || outcome.leaf === null || happened.earliest >= since) return;
+  if (isExpired(statement, turn) || isTooLong(statement, happened, state)) return;
+  dateBackStop(
+    turn,
+    order.device,
+    givenBy(turn, order, submittedBy(turn, signer, signed, nonce)),
+    outcome.leaf,
+  );
+  endOvertaken(turn, order);
+  state.statements.set(nonceKey(nonce), { ...remembered, since: happened.earliest });
+}
+
+/** Each person has a limit of their own, so that nobody can keep the others from ordering anything. */
+function rememberedOf({ name }: Person, { statements }: State): number {
+  let count = 0;
+  for (const { signer } of statements.values()) if (signer === name) count++;
+  return count;
+}
+
+function judgeAndObey(
+  turn: Turn,
+  signed: OrderCommand,
+  signer: Person,
+  statement: OrderStatement,
+): CommandOutcome {
+  // Before the first stamp, cluster time is zero, and every expiry would be too far ahead.
+  if (turn.time > 0n && statement.expires - turn.time > MAX_LIFE) return refuse('EXPIRY_TOO_FAR');
+  if (!mayOrder(signer.role, statement.order.command)) return refuse('ROLE_NOT_ALLOWED');
+  const { order, nonce } = statement;
+  const submitted = submittedBy(turn, signer, signed, nonce);
+  return signaturesFor(turn.state, order, signer.name) > 1
+    ? propose(turn, statement, submitted)
+    : carryOut(turn, order, submitted);
+}
+
+function hasDetails(order: Order, { body, bodySalt }: OrderCommand): boolean {
+  const named = detailsOf(order);
+  if (named === null) return body.length === 0 && bodySalt.length === 0;
+  return bodySalt.length === 16 && equalBytes(sha256(concat([bodySalt, body])), named);
+}
+
+const submittedBy = (turn: Turn, by: Person, command: OrderCommand, nonce: Uint8Array): Submitted => {
+  const { signer, algorithm, signature, statement, body, bodySalt } = command;
+  return {
+    by,
+    signed: { signer, algorithm, signature, statement },
+    nonce,
+    body,
+    bodySalt,
+    vote: (waiting, vote, given) => voteOn(turn, waiting, vote, given),
+  };
+};
+
+export function forgetExpired(statements: State['statements'], time: bigint): void {
+  for (const [key, { expires }] of statements) if (expires <= time) statements.delete(key);
+}

@@ -1,0 +1,56 @@
+/** Orders that wait for more signatures, as nodes tell people of them. */
+
+import { hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import type { WaitingView } from '../api.js';
+import { approversOf, signaturesNeeded } from './approvals.js';
+import { orderIn, questionOf } from '../orders/index.js';
+import { unenforcedRecovery } from '../recovery/history.js';
+import type { State, WaitingOrder } from '../state.js';
+
+/** See `Authority.waitingOrders`. */
+export const waitingIn = (state: State): readonly WaitingView[] =>
+  [...state.people.waiting.values()]
+    .filter((order) => !hasEnded(state, order))
+    .sort((a, b) => a.leaf - b.leaf)
+    .map((order) => viewOf(state, order));
+
+/** A recovery ends all waiting orders. Before version 7 they stay in the state until they expire, and nodes treat them as ended. */
+const hasEnded = (state: State, { leaf }: WaitingOrder): boolean => leaf < (unenforcedRecovery(state) ?? 0);
+
+/** See `Authority.approvesEndedOrder`. */
+export function approvesEndedOrder(state: State, statement: Uint8Array): boolean {
+  if (unenforcedRecovery(state) === null) return false;
+  const order = orNull(() => orderIn(statement, state.version))?.order;
+  const waiting =
+    order?.command === 'approveOrder' ? state.people.waiting.get(hexOf(order.waiting)) : undefined;
+  return waiting !== undefined && hasEnded(state, waiting);
+}
+
+/** See `Authority.waitingAfter`. */
+export function waitingAfter(state: State, statement: Uint8Array): WaitingView | null {
+  const { order } = orderIn(statement, state.version);
+  const digest = order.command === 'approveOrder' ? order.waiting : sha256(statement);
+  const found = state.people.waiting.get(hexOf(digest));
+  return found === undefined ? null : viewOf(state, found);
+}
+
+function viewOf(
+  { version, people: { known }, policy }: State,
+  { signed: { statement, signer }, leaf, until, approvedBy }: WaitingOrder,
+): WaitingView {
+  const { order } = orderIn(statement, version);
+  const question = questionOf(order, known, policy.approvals ?? {}, true);
+  return {
+    leaf,
+    command: order.command,
+    signer,
+    approvedBy,
+    signatures: signaturesNeeded(question, known, signer),
+    approvers: approversOf(question, known, signer)
+      .map(({ name }) => name)
+      .filter((name) => !approvedBy.includes(name)),
+    until,
+  };
+}

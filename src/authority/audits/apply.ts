@@ -1,0 +1,406 @@
+/**
+ * The life of an audit: measured → confirmed → issued, or an outcome without a certificate. Invariants of this file:
+ * the audits of a device are numbered 1…n, without a gap except at a recovery; each has exactly one outcome; a request leads to exactly one
+ * audit; a certificate is accepted only if it states the committed facts and is signed with the registered key of the
+ * node that measured.
+ */
+
+import { taiNs, type ClockState } from '../../time/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { encode, type CborObject } from '../../base/cbor.js';
+import { isDatedAhead } from '../../verify/certificate/dating.js';
+import { isMeasurementSigned } from '../../verify/device-statements.js';
+import type { Member } from '../../verify/members/membership.js';
+import { leafHash } from '../../verify/log/merkle.js';
+import { confirmedBy } from './issuance.js';
+import { memberInForce } from '../members/members.js';
+import { isSpent } from '../members/revoked-keys.js';
+import type { Audit, AuditOutcome, Device, Judgement, MeasurementFacts, PolicyTerms } from '../model.js';
+import { encodeAuditPolicy } from '../policy.js';
+import { nextAudit } from '../recovery/numbers.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import {
+  MAX_SESSIONS,
+  MAX_PENDING,
+  REMEMBERED_AUDITS,
+  auditKey,
+  findAudit,
+  keysInUse,
+  pendingOf,
+  policyFor,
+  type DeviceState,
+  type SessionState,
+  type State,
+} from '../state.js';
+import { interruptionAt } from '../subscribers/interruptions.js';
+import { audited, standingFields } from './standing.js';
+import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
+import { factsBody } from './measurement-facts.js';
+import type { Testimony } from '../commands/node-commands.js';
+import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
+import type { Turn } from '../apply-context.js';
+import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
+
+type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+
+// ---- measured ------------------------------------------------------------------------------------------------------
+
+export function applyMeasure(turn: Turn, { facts }: Of<'measure'>): CommandOutcome {
+  const { state } = turn;
+  const member = memberOf(turn);
+  if (member?.kind !== 'full') return refuse('NODE_IS_WITNESS');
+  if (interruptionAt(state, member.site) !== undefined) return refuse('SERVICE_SUSPENDED');
+  const entry = state.devices.get(facts.device);
+  if (entry === undefined) return refuse('DEVICE_UNKNOWN');
+  const known = auditOfRequest(state, facts.device, facts.session, facts.request);
+  if (known !== undefined) {
+    const same =
+      known.node === turn.node && equalBytes(encode(factsBody(known.facts)), encode(factsBody(facts)));
+    return same ? accept(known.leaf) : refuse('REQUEST_REUSED');
+  }
+  const session = sessionOf(turn, entry, facts);
+  if (facts.request <= session.lastRequest) return refuse('REQUEST_FORGOTTEN');
+  if (pendingOf(state, ({ device }) => device === facts.device).length >= MAX_PENDING) {
+    return refuse('TOO_MANY_PENDING');
+  }
+  if (!isVouchedFor(turn, entry, facts)) return refuse('NOT_SIGNED_BY_DEVICE');
+  if (isAhead(turn, facts)) return refuse('DATED_AHEAD');
+  const audit = recordMeasurement(turn, entry, facts);
+  entry.device = audited(state, entry.device, audit);
+  entry.sessions = sessionsWith(entry, session, facts.request);
+  if (audit.outcome === null) addPending(state, audit);
+  else remember(entry, audit);
+  turn.events.push({ kind: 'measured', audit });
+  if (audit.judgement.verdict === 'fail') deviceFailed(turn, audit);
+  return accept(audit.leaf);
+}
+
+/**
+ * A session begins with its first request that the device has signed, not when a node says that the device opened it: one
+ * node could claim so many that the real ones are forgotten.
+ */
+function sessionOf({ node }: Turn, { sessions }: DeviceState, facts: MeasurementFacts): SessionState {
+  const known = sessions.find(({ id }) => equalBytes(id, facts.session));
+  return known ?? { id: facts.session, node, lastRequest: -1 };
+}
+
+function sessionsWith(
+  { sessions }: DeviceState,
+  session: SessionState,
+  lastRequest: number,
+): readonly SessionState[] {
+  const next = { ...session, lastRequest };
+  return [...sessions.filter((other) => other !== session).slice(-(MAX_SESSIONS - 1)), next];
+}
+
+/** Whether the device signed its readings. Otherwise whoever has the keys of one node could certify devices that it never measured. */
+const isVouchedFor = (turn: Turn, { device }: DeviceState, facts: MeasurementFacts): boolean =>
+  isSigned(turn, { node: turn.node, facts }, keysInUse(device));
+
+function isSigned(
+  { genesis, deps }: Turn,
+  { node, facts }: Pick<Audit, 'node' | 'facts'>,
+  keys: readonly Uint8Array[],
+): boolean {
+  const { seed, run } = facts;
+  return (
+    seed !== undefined &&
+    isMeasurementSigned(genesis.clusterId, facts, { node, run, seed }, keys, deps.verifier)
+  );
+}
+
+/**
+ * Whether the measurement is dated in the future. Dates in the past are not refused: a
+ * false reference may once have taken cluster time years ahead, and every honest measurement would then look too old.
+ * Verifiers check those dates, because they also have the time-stamps of other nodes (src/verify/certificate/dating.ts).
+ */
+function isAhead({ time }: Turn, facts: MeasurementFacts): boolean {
+  const best = bestSample(facts.samples);
+  // Before the first stamp, cluster time is zero.
+  if (time === 0n || best === null) return false;
+  return isDatedAhead(measuredAt(facts, best), time);
+}
+
+function recordMeasurement(turn: Turn, entry: DeviceState, facts: MeasurementFacts): Audit {
+  const { state } = turn;
+  const { device } = entry;
+  const policy = policyFor(state.policy, device);
+  const judgement = judgeFor(state, entry, facts);
+  const sequence = nextAudit(state.recoveries, device.lastSequence);
+  const leaf = turn.record('measurement', {
+    ...factsBody(facts),
+    sequence,
+    policy: encodeAuditPolicy(policy),
+    policyVersion: state.policy.version,
+    terms: { ...termsOf(state) },
+    judgement: judgementBody(judgement),
+    ...standingFields(state, device),
+  });
+  return {
+    device: device.id,
+    sequence,
+    node: turn.node,
+    leaf,
+    leafHash: leafHash(turn.leaves.at(-1) as Uint8Array),
+    facts,
+    judgement,
+    policy,
+    policyVersion: state.policy.version,
+    terms: termsOf(state),
+    deadline: taiNs(turn.time + policy.voidAfter),
+    stage: 'measured',
+    confirmedBy: null,
+    outcome: outcomeOf(judgement),
+    certificate: null,
+  };
+}
+
+const termsOf = ({ policy: { policyOid, sourceOid, sourceName } }: State): PolicyTerms => ({
+  policyOid,
+  sourceOid,
+  sourceName,
+});
+
+/** `fail` and `inconclusive` are final at once. Only a `pass` goes on to be confirmed and issued. */
+function outcomeOf({ verdict, reason }: Judgement): AuditOutcome | null {
+  switch (verdict) {
+    case 'pass':
+      return null;
+    case 'fail':
+      return { kind: 'failed' };
+    case 'inconclusive':
+      return { kind: 'inconclusive', reason };
+  }
+}
+
+export function judgeFor(state: State, entry: DeviceState, facts: MeasurementFacts): Judgement {
+  return judge(facts, {
+    policy: policyFor(state.policy, entry.device),
+    taaStop: state.policy.taaStop,
+    barred: barOf(entry),
+  });
+}
+
+function barOf({ device }: DeviceState): InconclusiveReason | null {
+  if (device.stop !== null) return 'CLIENT_STOPPED';
+  return device.credentials.every(({ suspended }) => suspended) ? 'CREDENTIAL_SUSPENDED' : null;
+}
+
+export const judgementBody = (judgement: Judgement): CborObject => ({ ...judgement });
+
+export function auditOfRequest(
+  state: State,
+  device: string,
+  session: Uint8Array,
+  request: number,
+): Audit | undefined {
+  const matches = ({ facts }: Audit): boolean =>
+    facts.device === device && facts.request === request && equalBytes(facts.session, session);
+  return pendingOf(state, matches)[0] ?? state.devices.get(device)?.recent.find(matches);
+}
+
+// ---- confirmed, issued ---------------------------------------------------------------------------------------------
+
+export function applyConfirm(turn: Turn, command: Of<'confirm'>): CommandOutcome {
+  const found = ownAudit(turn, command);
+  if (!found.ok) return found.refusal;
+  const { audit } = found;
+  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  if (audit.stage === 'confirmed') return accept(null);
+  const { facts } = audit;
+  const by = confirmedBy(turn.state.policy.confirmBy, facts, command);
+  if (!equalBytes(command.run, facts.run) || by === null) return refuse('NOT_CONFIRMED');
+  const leaf = turn.record('confirmation', {
+    device: audit.device,
+    sequence: audit.sequence,
+    measurement: audit.leaf,
+    run: command.run,
+    epoch: command.epoch,
+    samples: command.samples,
+    peerRounds: command.peerRounds,
+    by,
+  });
+  const confirmed: Audit = { ...audit, stage: 'confirmed', confirmedBy: by };
+  turn.state.pending.set(auditKey(audit.device, audit.sequence), confirmed);
+  turn.events.push({ kind: 'confirmed', audit: confirmed });
+  return accept(leaf);
+}
+
+export function applyIssue(turn: Turn, command: Of<'issue'>): CommandOutcome {
+  const found = ownAudit(turn, command);
+  if (!found.ok) return found.refusal;
+  const { audit } = found;
+  if (
+    audit.outcome?.kind === 'certified' &&
+    equalBytes(audit.certificate ?? new Uint8Array(0), command.der)
+  ) {
+    return accept(audit.outcome.leaf);
+  }
+  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  if (audit.stage !== 'confirmed') return refuse('NOT_CONFIRMED');
+  if (!isCertificateOf(turn, audit, command.der)) return refuse('CERTIFICATE_WRONG');
+  const leaf = turn.record('certificate', {
+    device: audit.device,
+    sequence: audit.sequence,
+    measurement: audit.leaf,
+    der: command.der,
+  });
+  const issued: Audit = {
+    ...audit,
+    stage: 'issued',
+    outcome: { kind: 'certified', leaf },
+    certificate: command.der,
+  };
+  finish(turn.state, issued);
+  turn.events.push({ kind: 'issued', audit: issued, leaf });
+  devicePassed(turn, issued, leaf);
+  return accept(leaf);
+}
+
+function isCertificateOf(turn: Turn, audit: Audit, der: Uint8Array): boolean {
+  const { genesis, deps, state } = turn;
+  const member = memberOf(turn);
+  const content = contentToCertify(state, genesis, audit, deps.statements);
+  if (member === undefined || content === null) return false;
+  return deps.statements.check(der, content, member.issuingCertificate, deps.verifier);
+}
+
+/** The statement that the measuring node has to sign; null if none follows from the facts, or none that would verify. */
+export function contentToCertify(
+  state: State,
+  { clusterId }: { readonly clusterId: string },
+  audit: Audit,
+  codec: StatementCodec,
+): Uint8Array | null {
+  const device = state.devices.get(audit.device)?.device;
+  const member = memberInForce(state, audit.node);
+  if (device === undefined || member === undefined) return null;
+  if (isSpent(state, member.issuingKey)) return null;
+  if (!wasSignerValid(audit, codec.validity(member.issuingCertificate))) return null;
+  return contentOf(audit, { clusterId, site: member.site, device }, codec);
+}
+
+// ---- voided --------------------------------------------------------------------------------------------------------
+
+export function applyVoid(turn: Turn, command: Of<'void'>): CommandOutcome {
+  const found = ownAudit(turn, command);
+  if (!found.ok) return found.refusal;
+  const { audit } = found;
+  if (audit.outcome?.kind === 'voided' && audit.outcome.reason === command.reason) {
+    return accept(audit.outcome.leaf);
+  }
+  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  return accept(voidAudit(turn, audit, command.reason));
+}
+
+/** Voids audits whose deadline has passed. Runs before the command of an entry, which comes too late for them. */
+export function expireAudits(turn: Turn): void {
+  const { state, time } = turn;
+  if (state.nextDeadline === null || time < state.nextDeadline) return;
+  for (const audit of pendingOf(state, ({ deadline }) => deadline <= time)) {
+    voidAudit(turn, audit, audit.stage === 'measured' ? 'NOT_CONFIRMED' : 'NOT_ISSUED_IN_TIME');
+  }
+}
+
+/** When a node's clock can no longer be trusted, what it measured and has not certified yet is void. */
+export function voidForClock(turn: Turn, to: ClockState): void {
+  const reason = to === 'acquiring' ? null : clockReason(to);
+  if (reason === null) return;
+  const lost = ({ node, facts }: Audit): boolean => node === turn.node && !isLater(turn, facts);
+  for (const audit of pendingOf(turn.state, lost)) voidAudit(turn, audit, reason);
+}
+
+/**
+ * A delayed record of a clock's failure may come when the clock has long recovered. Measurements made since then stay
+ * valid.
+ */
+function isLater({ happened }: Turn, facts: MeasurementFacts): boolean {
+  const best = bestSample(facts.samples);
+  if (happened === undefined || best === null) return false;
+  return measuredAt(facts, best).earliest > happened.latest;
+}
+
+/** A restarted process has another monotonic clock, so what the old one measured can no longer be confirmed. */
+export function voidForRun(turn: Turn, run: Uint8Array): void {
+  const lost = ({ node, stage, facts }: Audit): boolean =>
+    node === turn.node && stage === 'measured' && !equalBytes(facts.run, run);
+  for (const audit of pendingOf(turn.state, lost)) voidAudit(turn, audit, 'NOT_CONFIRMED');
+}
+
+/** Devices that were stopped get no certificate for earlier measurements either. */
+export function voidForStop(turn: Turn, devices: ReadonlySet<string>): void {
+  for (const audit of pendingOf(turn.state, ({ device }) => devices.has(device)))
+    voidAudit(turn, audit, 'CLIENT_STOPPED');
+}
+
+/** A key of the device was suspended, so what it signed is not certified: somebody else may have its private key. */
+export function voidForKey(turn: Turn, device: Device): void {
+  const keys = keysInUse(device);
+  const isSafe = (audit: Audit): boolean => keys.length > 0 && isSigned(turn, audit, keys);
+  for (const audit of pendingOf(turn.state, (pending) => pending.device === device.id && !isSafe(pending)))
+    voidAudit(turn, audit, 'CREDENTIAL_SUSPENDED');
+}
+
+/** A node that is no longer a member issues nothing more. */
+export function voidForNode(turn: Turn, node: string): void {
+  for (const audit of pendingOf(turn.state, (pending) => pending.node === node)) {
+    voidAudit(turn, audit, 'NODE_REMOVED');
+  }
+}
+
+function voidAudit(turn: Turn, audit: Audit, reason: string): number {
+  const leaf = turn.record('voided', {
+    device: audit.device,
+    sequence: audit.sequence,
+    measurement: audit.leaf,
+    measuredBy: audit.node,
+    stage: audit.stage,
+    reason,
+  });
+  const voided: Audit = { ...audit, outcome: { kind: 'voided', leaf, reason } };
+  finish(turn.state, voided);
+  turn.events.push({ kind: 'voided', audit: voided });
+  return leaf;
+}
+
+// ---- shared --------------------------------------------------------------------------------------------------------
+
+const memberOf = (turn: Turn): Member | undefined => memberInForce(turn.state, turn.node);
+
+type OwnAudit =
+  { readonly ok: true; readonly audit: Audit } | { readonly ok: false; readonly refusal: CommandOutcome };
+
+function ownAudit(turn: Turn, name: { readonly device: string; readonly sequence: number }): OwnAudit {
+  const audit = findAudit(turn.state, name.device, name.sequence);
+  if (audit === undefined) return { ok: false, refusal: refuse('AUDIT_UNKNOWN') };
+  if (audit.node !== turn.node) return { ok: false, refusal: refuse('NOT_THE_MEASURING_NODE') };
+  return { ok: true, audit };
+}
+
+function addPending(state: State, audit: Audit): void {
+  state.pending.set(auditKey(audit.device, audit.sequence), audit);
+  if (state.nextDeadline === null || audit.deadline < state.nextDeadline) state.nextDeadline = audit.deadline;
+}
+
+function finish(state: State, audit: Audit): void {
+  state.pending.delete(auditKey(audit.device, audit.sequence));
+  state.nextDeadline = earliestDeadline(state);
+  const entry = state.devices.get(audit.device);
+  if (entry !== undefined) remember(entry, audit);
+}
+
+export function earliestDeadline(state: State): State['nextDeadline'] {
+  let earliest: State['nextDeadline'] = null;
+  for (const { deadline } of state.pending.values()) {
+    if (earliest === null || deadline < earliest) earliest = deadline;
+  }
+  return earliest;
+}
+
+/** Audits may finish out of order. The list stays sorted by sequence number, and the lowest are dropped. */
+function remember(entry: DeviceState, audit: Audit): void {
+  const { recent } = entry;
+  const at = recent.findLastIndex(({ sequence }) => sequence < audit.sequence) + 1;
+  const all = [...recent.slice(0, at), audit, ...recent.slice(at)];
+  entry.recent = all.slice(-REMEMBERED_AUDITS);
+}

@@ -1,0 +1,72 @@
+/** The keys of devices: what becomes of one that is suspended, restored, or known to somebody else. */
+
+import { equalBytes } from '../../base/bytes.js';
+import { compareKeys } from '../../base/cbor.js';
+import { voidForKey } from './apply.js';
+import { changeDevice } from './sessions.js';
+import type { Credential } from '../model.js';
+import type { Given } from '../orders/kind.js';
+import { tell } from '../subscribers/outbox.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import { restricted, restrictionFields } from './standing.js';
+import type { Turn } from '../apply-context.js';
+
+/** A key that somebody else may have is compromised, also when it is suspended already, and never restored. */
+export function judgeCredential(
+  turn: Turn,
+  { device, spki }: { readonly device: string; readonly spki: Uint8Array },
+  verdict: 'suspended' | 'restored' | 'compromised',
+  record: Given['record'],
+): CommandOutcome {
+  const { state } = turn;
+  const entry = state.devices.get(device);
+  if (entry === undefined) return refuse('DEVICE_UNKNOWN');
+  const { credentials } = entry.device;
+  const concerned = credentials.find((key) => equalBytes(key.spki, spki));
+  if (concerned === undefined) return refuse('CREDENTIAL_UNKNOWN');
+  if (concerned.compromised) return refuse('KEY_COMPROMISED');
+  const suspended = verdict !== 'restored';
+  const compromised = verdict === 'compromised';
+  if (!compromised && concerned.suspended === suspended) return refuse('CREDENTIAL_UNKNOWN');
+  const leaf = record(suspended ? restrictionFields(state, entry.device) : {});
+  const judged = { ...concerned, suspended, ...(compromised ? { compromised: true as const } : {}) };
+  if (suspended) entry.device = restricted(state, entry.device);
+  changeDevice(turn, entry, {
+    credentials: credentials.map((credential) => (credential === concerned ? judged : credential)),
+  });
+  if (suspended) voidForKey(turn, entry.device);
+  if (!compromised) {
+    const kind = suspended ? 'keySuspended' : 'keyRestored';
+    tell(turn, { kind, leaf, subscribers: [entry.device.subscriber], facts: { device } });
+  }
+  return accept(leaf);
+}
+
+/** A key may serve several devices. Whoever has stolen it has it for all of them. @param order leaf of the record that holds the order */
+export function refuseElsewhere(
+  turn: Turn,
+  { spki, reason }: { readonly spki: Uint8Array; readonly reason: string },
+  order: number,
+): void {
+  const { state } = turn;
+  const isMeant = (key: Credential): boolean => !key.compromised && equalBytes(key.spki, spki);
+  const concerned = [...state.devices].filter(([, { device }]) => device.credentials.some(isMeant));
+  // A restored state has them in another order.
+  for (const [device, entry] of concerned.sort(([a], [b]) => compareKeys(a, b))) {
+    turn.record('credential', {
+      device,
+      spki,
+      change: 'compromised',
+      reason,
+      extends: order,
+      ...restrictionFields(state, entry.device),
+    });
+    entry.device = restricted(state, entry.device);
+    changeDevice(turn, entry, {
+      credentials: entry.device.credentials.map((key) =>
+        isMeant(key) ? { ...key, suspended: true, compromised: true as const } : key,
+      ),
+    });
+    voidForKey(turn, entry.device);
+  }
+}

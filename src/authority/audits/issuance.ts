@@ -1,0 +1,79 @@
+/**
+ * What the measuring node has to do next. This follows from the replicated state alone, so a node that restarts in the
+ * middle of the pipeline continues exactly where it was.
+ *
+ * A measurement can only be confirmed in the run and the clock epoch that made it, by a later sample of the reference
+ * or by two later rounds in which a majority of the clocks agreed. That shows that the clock was right before and after
+ * the measurement. A confirmed audit depends only on committed facts, and any later run may sign it.
+ */
+
+import type { Authority, IssuanceStep } from '../api.js';
+import type { Audit, ConfirmBy, MeasurementFacts } from '../model.js';
+import { equalBytes } from '../../base/bytes.js';
+
+/** The present state of the node's clock. */
+export interface IssuingClock {
+  readonly run: Uint8Array;
+  readonly epoch: number;
+  /** Accepted reference samples since start. */
+  readonly samples: number;
+  /** Comparison rounds since start in which a majority agreed with this clock. */
+  readonly peerRounds: number;
+  /** The clock is within policy and the node is sound. While false, nothing is confirmed or signed. */
+  readonly mayIssue: boolean;
+}
+
+/** The first may have begun before the measurement ended; the second began after it. */
+export const ROUNDS_TO_CONFIRM = 2;
+
+/** What confirms a measurement in the state of this clock, or null. The caller must check that the run is the same. */
+export function confirmedBy(
+  how: ConfirmBy,
+  facts: Pick<MeasurementFacts, 'clockEpoch' | 'clockSamples' | 'peerRounds'>,
+  clock: Pick<IssuingClock, 'epoch' | 'samples' | 'peerRounds'>,
+): ConfirmBy | null {
+  if (clock.epoch !== facts.clockEpoch) return null;
+  if (clock.samples > facts.clockSamples) return 'reference';
+  return how === 'peers' && clock.peerRounds >= facts.peerRounds + ROUNDS_TO_CONFIRM ? 'peers' : null;
+}
+
+/** The steps to take now, oldest audit first. `alreadyAsked` excludes steps that are under way. */
+export function nextSteps(
+  authority: Authority,
+  node: string,
+  clock: IssuingClock,
+  alreadyAsked: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
+): IssuanceStep[] {
+  const steps: IssuanceStep[] = [];
+  for (const audit of authority.pending(node)) {
+    const step = stepOf(authority, audit, clock, alreadyAsked);
+    if (step !== null && !alreadyAsked(audit, step.kind)) steps.push(step);
+  }
+  return steps;
+}
+
+function stepOf(
+  authority: Authority,
+  audit: Audit,
+  clock: IssuingClock,
+  alreadyAsked: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
+): IssuanceStep | null {
+  switch (audit.stage) {
+    case 'measured': {
+      const { facts } = audit;
+      if (!equalBytes(facts.run, clock.run)) return { kind: 'void', audit, reason: 'NOT_CONFIRMED' };
+      if (facts.clockEpoch !== clock.epoch) return { kind: 'void', audit, reason: 'CLOCK_DISRUPTED' };
+      const by = confirmedBy(authority.policy().confirmBy, facts, clock);
+      return clock.mayIssue && by !== null ? { kind: 'confirm', audit } : null;
+    }
+    case 'confirmed': {
+      if (!clock.mayIssue || alreadyAsked(audit, 'sign')) return null;
+      const toBeSigned = authority.toBeSigned(audit);
+      return toBeSigned === null
+        ? { kind: 'void', audit, reason: 'NOT_ISSUED_IN_TIME' }
+        : { kind: 'sign', audit, toBeSigned };
+    }
+    case 'issued':
+      return null;
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * The command envelope: the payload of every log entry of the state machine, in deterministic CBOR (docs/formats.md). A
+ * command is either a node's own testimony, `{v, kind, node, nonce, body}`, or a person's signed order that a node
+ * submits, `{v, kind: 'signed', node, nonce, statement, …}`.
+ *
+ * Decoding never throws. Whatever the bytes, the result is a command, or a refusal with as much of the envelope as
+ * could be read, so that the proposer gets an answer.
+ */
+
+import { CborError, encode, type CborValue } from '../../base/cbor.js';
+import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
+import type { TaiNs } from '../../time/types.js';
+import { maxBodyOf } from '../file-rules.js';
+import { needsSeal, openSeal, type Opened } from './seal.js';
+import { testimonyKinds, testimonySince6, testimonySince7, type Testimony } from './node-commands.js';
+import { testimonyBody } from './encode.js';
+import { readTestimony } from './decode.js';
+import { readInstant } from './values.js';
+
+/** A person's signed order, as a node submits it. */
+export interface OrderCommand {
+  readonly kind: 'signed';
+  readonly statement: Uint8Array;
+  readonly signature: Uint8Array;
+  /** Name of the person as registered. */
+  readonly signer: string;
+  /** ecdsa-p256-sha256, ecdsa-p384-sha384 or rsa-pkcs1-sha256. */
+  readonly algorithm: string;
+  /** The detached body that the statement names, with its salt; both empty if it names none. */
+  readonly body: Uint8Array;
+  readonly bodySalt: Uint8Array;
+}
+
+export type Command = Testimony | OrderCommand;
+
+/** When something happened that could not be committed at that time: within this TAI interval. */
+export interface Happened {
+  readonly earliest: TaiNs;
+  readonly latest: TaiNs;
+}
+
+/** Restrictions and faults. They take effect before they are recorded, so their record may be delayed. */
+export const delayableKinds = [
+  'clockTransition',
+  'clockAnomaly',
+  'accessDenied',
+  'diverged',
+  'forkEvidence',
+] as const satisfies readonly Testimony['kind'][];
+
+export const isDelayable = (kind: Command['kind']): boolean =>
+  (delayableKinds as readonly string[]).includes(kind);
+
+/**
+ * Whether such a command can share a seal with others of its node: what the node testifies itself, and what is never recorded late.
+ */
+export const mayStandTogether = (kind: Command['kind']): boolean => needsSeal(kind) && !isDelayable(kind);
+
+export interface CommandEnvelope {
+  /** The proposing node. */
+  readonly node: string;
+  /** 16 random bytes, by which the proposer recognises its command. They also make its records unguessable. */
+  readonly nonce: Uint8Array;
+  readonly command: Command;
+  /** Only if the command was delayed: one of the delayable kinds or a person's stop order. */
+  readonly happened?: Happened | undefined;
+  /** The payload without its seal, and the seal. */
+  readonly opened: Opened;
+}
+
+/** What could be read of a payload that is not a valid command. */
+export interface UnreadableCommand {
+  readonly node: string;
+  /** Empty if not even the envelope could be read. */
+  readonly nonce: Uint8Array;
+  readonly kind: string;
+  readonly error: CborError;
+}
+
+export type DecodedCommand =
+  | { readonly ok: true; readonly envelope: CommandEnvelope }
+  | { readonly ok: false; readonly unreadable: UnreadableCommand };
+
+const envelopeVersion = 1;
+const kinds = [...testimonyKinds, 'signed'] as const;
+const kindsOf6 = kinds.filter((kind) => !(testimonySince7 as readonly string[]).includes(kind));
+const kindsOf5 = kindsOf6.filter((kind) => !(testimonySince6 as readonly string[]).includes(kind));
+const LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
+
+/** @throws CborError for a value that CBOR cannot carry, such as a lone surrogate */
+export function encodeCommand(
+  node: string,
+  nonce: Uint8Array,
+  command: Command,
+  happened?: Happened,
+): Uint8Array {
+  const { kind } = command;
+  if (kind !== 'signed') {
+    return encode({
+      v: envelopeVersion,
+      kind,
+      node,
+      nonce,
+      body: testimonyBody(command),
+      happened: happened && { ...happened },
+    });
+  }
+  const { body, bodySalt, ...rest } = command;
+  const detached = body.length === 0 && bodySalt.length === 0 ? {} : { body, bodySalt };
+  return encode({
+    v: envelopeVersion,
+    node,
+    nonce,
+    ...rest,
+    ...detached,
+    happened: happened && { ...happened },
+  });
+}
+
+/** @param version the state machine version in force: it limits detached bodies */
+export function decodeCommand(bytes: Uint8Array, version: number): DecodedCommand {
+  const opened = openSeal(bytes);
+  let seen: Omit<UnreadableCommand, 'error'> = { node: '', nonce: new Uint8Array(0), kind: '' };
+  const read = parse(() =>
+    decodeMap(
+      opened.payload,
+      'command',
+      (reader) => {
+        const format = reader.uint('v');
+        if (format !== envelopeVersion) {
+          throw new CborError('outOfRange', 'command.v', `version ${format} is not known`);
+        }
+        const node = reader.text('node', { min: 1, max: 64 });
+        const nonce = reader.bytes('nonce', { length: 16 });
+        seen = { node, nonce, kind: '' };
+        const kind = reader.oneOf('kind', version < 6 ? kindsOf5 : version < 7 ? kindsOf6 : kinds);
+        seen = { node, nonce, kind };
+        const command =
+          kind === 'signed'
+            ? readSigned(reader, version)
+            : readTestimonyBody(kind, reader.value('body'), version);
+        return { node, nonce, command, happened: readHappened(reader, kind), opened };
+      },
+      LIMITS,
+    ),
+  );
+  return read.ok
+    ? { ok: true, envelope: read.value }
+    : { ok: false, unreadable: { ...seen, error: read.error } };
+}
+
+function readHappened(reader: CborReader, kind: Command['kind']): Happened | undefined {
+  const happened = reader.optionalMap('happened', (map) => ({
+    earliest: readInstant(map, 'earliest'),
+    latest: readInstant(map, 'latest'),
+  }));
+  if (happened === undefined) return undefined;
+  const mayBe = isDelayable(kind) || kind === 'signed';
+  if (!mayBe || happened.earliest > happened.latest) {
+    throw new CborError('outOfRange', 'command.happened', `a ${kind} cannot be delayed like this`);
+  }
+  return happened;
+}
+
+const readTestimonyBody = (kind: Testimony['kind'], body: CborValue, version: number): Testimony =>
+  readMap(body, 'body', (reader) => readTestimony(kind, reader, version));
+
+function readSigned(reader: CborReader, version: number): OrderCommand {
+  return {
+    kind: 'signed',
+    statement: reader.bytes('statement', { max: 16_384 }),
+    signature: reader.bytes('signature', { max: 1024 }),
+    signer: reader.text('signer', { max: 64 }),
+    algorithm: reader.text('algorithm', { max: 32 }),
+    body: reader.optionalBytes('body', { max: maxBodyOf(version) }) ?? new Uint8Array(0),
+    bodySalt: reader.optionalBytes('bodySalt', { length: 16 }) ?? new Uint8Array(0),
+  };
+}

@@ -1,0 +1,253 @@
+/**
+ * Decoding of testimony. It is strict: a body is exactly one of the kinds, within its limits, or the command is refused. The limits keep
+ * every later sum of instants and durations within 64 bits, and every record within one leaf.
+ */
+
+import { clockStates, leapStates, peerVerdicts } from '../../time/types.js';
+import { CborError, type CborValue } from '../../base/cbor.js';
+import { asBytes, type CborReader } from '../../base/cbor-reader.js';
+import { MAX_NOTE_BYTES } from '../../verify/log/note.js';
+import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
+import { readBackupMade } from '../members/backups.js';
+import { readFacts } from '../audits/measurement-facts.js';
+import { readNodeReport } from '../members/node-report.js';
+import {
+  leapPhases,
+  MAX_CERTIFICATE,
+  MAX_CLIENT_STATEMENT,
+  MAX_LAB_ITEM,
+  MAX_LAB_ITEMS,
+  MAX_NOTICES_SENT,
+  noticeOutcomes,
+  textLimits,
+  type ClockWitness,
+  type NoticeSent,
+  type ReportFound,
+  type Testimony,
+  type TestimonyKind,
+} from './node-commands.js';
+import { readDevice, readInstant, readLength, readMonth, readOffset } from './values.js';
+
+const REASON = /^[A-Z][A-Z0-9_]{0,63}$/;
+
+/** @param version of the state machine in force @throws CborError */
+export const readTestimony = (kind: TestimonyKind, reader: CborReader, version: number): Testimony =>
+  readers[kind](reader, version);
+
+const readers: {
+  readonly [Kind in TestimonyKind]: (
+    reader: CborReader,
+    version: number,
+  ) => Extract<Testimony, { kind: Kind }>;
+} = {
+  measure: (reader) => ({ kind: 'measure', facts: readFacts(reader) }),
+  confirm: (reader) => ({
+    kind: 'confirm',
+    ...readAuditName(reader),
+    run: reader.bytes('run', { length: 16 }),
+    epoch: reader.uint('epoch'),
+    samples: reader.uint('samples'),
+    peerRounds: reader.uint('peerRounds'),
+  }),
+  issue: (reader) => ({
+    kind: 'issue',
+    ...readAuditName(reader),
+    der: reader.bytes('der', { min: 1, max: MAX_CERTIFICATE }),
+  }),
+  void: (reader) => ({ kind: 'void', ...readAuditName(reader), reason: readReason(reader) }),
+  sessionOpen: (reader) => ({
+    kind: 'sessionOpen',
+    ...readSessionName(reader),
+    software: readText(reader, 'software'),
+    address: readAddress(reader),
+  }),
+  sessionClose: (reader) => ({
+    kind: 'sessionClose',
+    ...readSessionName(reader),
+    reason: readReason(reader),
+  }),
+  stopAcknowledged: (reader) => ({
+    kind: 'stopAcknowledged',
+    device: readDevice(reader),
+    order: reader.uint('order'),
+    statement: reader.bytes('statement', { max: MAX_CLIENT_STATEMENT }),
+    signature: reader.bytes('signature', { max: 1024 }),
+  }),
+  clockTransition: (reader) => ({
+    kind: 'clockTransition',
+    from: reader.oneOf('from', clockStates),
+    to: reader.oneOf('to', clockStates),
+    ...readWhy(reader),
+    clock: reader.map('clock', readClockWitness),
+  }),
+  clockComparison: (reader) => ({
+    kind: 'clockComparison',
+    source: readText(reader, 'source'),
+    address: readText(reader, 'address'),
+    role: reader.oneOf('role', ['reference', 'monitor']),
+    authenticated: reader.bool('authenticated'),
+    offset: readLength(reader, 'offset'),
+    uncertainty: readLength(reader, 'uncertainty'),
+    delay: readLength(reader, 'delay'),
+    state: reader.oneOf('state', clockStates),
+    sample: reader.uint('sample'),
+    halfWidth: reader.has('halfWidth') ? readLength(reader, 'halfWidth') : undefined,
+  }),
+  clockAnomaly: (reader) => ({
+    kind: 'clockAnomaly',
+    code: readText(reader, 'code'),
+    source: readText(reader, 'source'),
+    detail: readText(reader, 'detail'),
+  }),
+  leapCheck: (reader) => ({
+    kind: 'leapCheck',
+    phase: reader.oneOf('phase', leapPhases),
+    midnight: readInstant(reader, 'midnight'),
+    change: readLeapChange(reader),
+    list: reader.text('list', { max: 16 }),
+    indicator: reader.text('indicator', { max: 16 }),
+    operator: reader.text('operator', { max: 16 }),
+    table: reader.text('table', { max: 64 }),
+    daysLeft: reader.int('daysLeft'),
+    clock: reader.map('clock', readClockWitness),
+  }),
+  accessDenied: (reader) => ({
+    kind: 'accessDenied',
+    identity: readText(reader, 'identity'),
+    reason: readReason(reader),
+    count: readCount(reader),
+    address: readAddress(reader),
+  }),
+  logRead: (reader) => ({
+    kind: 'logRead',
+    identity: readText(reader, 'identity'),
+    count: readCount(reader),
+    address: readAddress(reader),
+  }),
+  nodeStarted: (reader) => ({
+    kind: 'nodeStarted',
+    run: reader.bytes('run', { length: 16 }),
+    version: readText(reader, 'version'),
+    supports: reader.uint('supports', 1_000_000),
+    ended: reader.optionalText('ended', { max: textLimits.detail }),
+  }),
+  nodeStopping: (reader) => ({ kind: 'nodeStopping', run: reader.bytes('run', { length: 16 }) }),
+  nodeReport: (reader, version) => ({ kind: 'nodeReport', report: readNodeReport(reader, version) }),
+  backupMade: (reader, version) => ({ kind: 'backupMade', ...readBackupMade(reader, version) }),
+  keyDestroyed: (reader) => ({ kind: 'keyDestroyed', key: reader.bytes('key', { length: 32 }) }),
+  diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
+  forkEvidence: (reader) => ({
+    kind: 'forkEvidence',
+    detail: readText(reader, 'detail'),
+    evidence: reader.bytes('evidence', { max: 32_768 }),
+  }),
+  noticesSent: (reader) => ({
+    kind: 'noticesSent',
+    results: reader.maps('results', readNoticeSent, MAX_NOTICES_SENT),
+  }),
+  noticeAcknowledged: (reader) => ({
+    kind: 'noticeAcknowledged',
+    device: readDevice(reader),
+    notice: reader.uint('notice'),
+    statement: reader.bytes('statement', { max: MAX_CLIENT_STATEMENT }),
+    signature: reader.bytes('signature', { max: 1024 }),
+  }),
+  report: (reader) => ({
+    kind: 'report',
+    ...readReportName(reader),
+    says: reader.bytes('says', { length: 32 }),
+    size: reader.uint('size'),
+    document: reader.bytes('document', { length: 32 }),
+  }),
+  reportDerived: (reader) => ({ kind: 'reportDerived', ...readReportName(reader) }),
+  membershipAttested: (reader) => ({
+    kind: 'membershipAttested',
+    version: reader.uint('version'),
+    note: reader.bytes('note', { max: MAX_NOTE_BYTES }),
+  }),
+  recovery: (reader, version) => ({
+    kind: 'recovery',
+    file: reader.bytes('file', { max: MAX_RECOVERY_BYTES }),
+    ...(version < 7 || !reader.has('at') ? {} : { at: readInstant(reader, 'at') }),
+  }),
+  checkpoint: () => ({ kind: 'checkpoint' }),
+  doubtRoot: () => ({ kind: 'doubtRoot' }),
+  stateDigest: () => ({ kind: 'stateDigest' }),
+  labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),
+};
+
+function readClockWitness(reader: CborReader): ClockWitness {
+  return {
+    earliest: readInstant(reader, 'earliest'),
+    best: readInstant(reader, 'best'),
+    latest: readInstant(reader, 'latest'),
+    epoch: reader.uint('epoch'),
+    samples: reader.uint('samples'),
+    rhoPpb: reader.uint('rhoPpb'),
+    taiMinusUtc: readOffset(reader),
+    leap: reader.oneOf('leap', leapStates),
+    unmonitored: reader.bool('unmonitored'),
+    peers: reader.oneOf('peers', peerVerdicts),
+  };
+}
+
+const readReportName = (
+  reader: CborReader,
+): Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'> => ({
+  subscriber: reader.text('subscriber', { min: 1, max: 64 }),
+  month: readMonth(reader, 'month'),
+  number: reader.uint('number'),
+  hash: reader.bytes('hash', { length: 32 }),
+});
+
+const readAuditName = (reader: CborReader): { readonly device: string; readonly sequence: number } => ({
+  device: readDevice(reader),
+  sequence: reader.uint('sequence'),
+});
+
+const readSessionName = (reader: CborReader): { readonly device: string; readonly session: Uint8Array } => ({
+  device: readDevice(reader),
+  session: reader.bytes('session', { length: 16 }),
+});
+
+const readText = (reader: CborReader, key: keyof typeof textLimits): string =>
+  reader.text(key, { max: textLimits[key] });
+
+const readWhy = (reader: CborReader): { reason: string | undefined; detail: string | undefined } => ({
+  reason: reader.optionalText('reason', { max: 64 }),
+  detail: reader.optionalText('detail', { max: textLimits.detail }),
+});
+
+const readAddress = (reader: CborReader): string | undefined =>
+  reader.optionalText('address', { max: textLimits.address });
+
+function readLeapChange(reader: CborReader): number {
+  const change = reader.int('change');
+  if (change < -1 || change > 1)
+    throw new CborError('outOfRange', 'change', 'one second at most is expected');
+  return change;
+}
+
+function readReason(reader: CborReader): string {
+  const reason = reader.text('reason', { max: 64 });
+  if (!REASON.test(reason)) throw new CborError('outOfRange', 'reason', 'a reason in capitals is expected');
+  return reason;
+}
+
+function readCount(reader: CborReader): number {
+  const count = reader.uint('count', 0xffff_ffff);
+  if (count === 0) throw new CborError('outOfRange', 'count', 'it stands for one denial at least');
+  return count;
+}
+
+export const readNoticeSent = (reader: CborReader): NoticeSent => ({
+  subscriber: reader.text('subscriber', { min: 1, max: 64 }),
+  details: reader.bytes('details', { length: 32 }),
+  contact: reader.uint('contact', 255),
+  notice: reader.uint('notice'),
+  outcome: reader.oneOf('outcome', noticeOutcomes),
+  reply: reader.text('reply', { max: 32 }),
+});
+
+const readLabItem = (value: CborValue, path: string): Uint8Array =>
+  asBytes(value, { min: 1, max: MAX_LAB_ITEM }, path);

@@ -1,0 +1,278 @@
+/**
+ * Testimony: the bodies of the commands that a node proposes in its own name, and their limits. ./encode.ts encodes them, and
+ * ./decode.ts decodes them.
+ */
+
+import type { ClockState, DurNs, LeapState, PeerVerdict, TaiNs } from '../../time/types.js';
+import type { Month } from '../../time/month.js';
+import type { BackupMade } from '../members/backups.js';
+import type { MeasurementFacts } from '../model.js';
+import type { NodeReport } from '../members/node-report.js';
+
+export type { BackupMade };
+
+/** A reading of the node's own clock: the true time lies in [earliest, latest]. */
+export interface ClockWitness {
+  readonly earliest: TaiNs;
+  readonly best: TaiNs;
+  readonly latest: TaiNs;
+  readonly epoch: number;
+  readonly samples: number;
+  readonly rhoPpb: number;
+  readonly taiMinusUtc: number;
+  readonly leap: LeapState;
+  readonly unmonitored: boolean;
+  readonly peers: PeerVerdict;
+}
+
+export type Testimony =
+  | { readonly kind: 'measure'; readonly facts: MeasurementFacts }
+  /** A later sample of the reference, or later rounds among the nodes, agreed with the clock in the same run and epoch. */
+  | {
+      readonly kind: 'confirm';
+      readonly device: string;
+      readonly sequence: number;
+      readonly run: Uint8Array;
+      readonly epoch: number;
+      readonly samples: number;
+      readonly peerRounds: number;
+    }
+  | { readonly kind: 'issue'; readonly device: string; readonly sequence: number; readonly der: Uint8Array }
+  | { readonly kind: 'void'; readonly device: string; readonly sequence: number; readonly reason: string }
+  | {
+      readonly kind: 'sessionOpen';
+      readonly device: string;
+      readonly session: Uint8Array;
+      readonly software: string;
+      /** Remote address and port. */
+      readonly address?: string | undefined;
+    }
+  | {
+      readonly kind: 'sessionClose';
+      readonly device: string;
+      readonly session: Uint8Array;
+      readonly reason: string;
+    }
+  /** The client's signed acknowledgement of the stop order at leaf `order`. */
+  | {
+      readonly kind: 'stopAcknowledged';
+      readonly device: string;
+      readonly order: number;
+      readonly statement: Uint8Array;
+      readonly signature: Uint8Array;
+    }
+  | {
+      readonly kind: 'clockTransition';
+      readonly from: ClockState;
+      readonly to: ClockState;
+      /** Why, and the proof; only if the clock itself reported the change. */
+      readonly reason?: string | undefined;
+      readonly detail?: string | undefined;
+      readonly clock: ClockWitness;
+    }
+  /** A measurement of TAA − source, which lies within offset ± uncertainty. */
+  | {
+      readonly kind: 'clockComparison';
+      readonly source: string;
+      readonly address: string;
+      readonly role: 'reference' | 'monitor';
+      readonly authenticated: boolean;
+      readonly offset: DurNs;
+      readonly uncertainty: DurNs;
+      readonly delay: DurNs;
+      readonly state: ClockState;
+      readonly sample: number;
+      /**
+       * How far the served time could be from the true time. The limits of the policy apply to this. Only
+       * while the clock knew the time.
+       */
+      readonly halfWidth?: DurNs | undefined;
+    }
+  | {
+      readonly kind: 'clockAnomaly';
+      readonly code: string;
+      readonly source: string;
+      readonly detail: string;
+    }
+  /** What a node's clock did about a possible leap second. */
+  | {
+      readonly kind: 'leapCheck';
+      readonly phase: (typeof leapPhases)[number];
+      /** The 00:00:00 UTC after it. */
+      readonly midnight: TaiNs;
+      /** +1 inserted, −1 left out, 0 neither or not decided. */
+      readonly change: number;
+      /** The three inputs of the decision (src/time/leap-votes.ts). */
+      readonly list: string;
+      readonly indicator: string;
+      readonly operator: string;
+      /** Check word of the list that the node uses. */
+      readonly table: string;
+      /** Days until that list ends; negative afterwards. */
+      readonly daysLeft: number;
+      /** The node's clock when it was noticed. */
+      readonly clock: ClockWitness;
+    }
+  | {
+      readonly kind: 'accessDenied';
+      readonly identity: string;
+      readonly reason: string;
+      /** How many such denials this one stands for; at least 1. */
+      readonly count: number;
+      readonly address?: string | undefined;
+    }
+  /** A person read what the log holds of others. */
+  | {
+      readonly kind: 'logRead';
+      readonly identity: string;
+      /** How many calls this one stands for; at least 1. */
+      readonly count: number;
+      readonly address?: string | undefined;
+    }
+  | {
+      readonly kind: 'nodeStarted';
+      readonly run: Uint8Array;
+      readonly version: string;
+      /** Highest stateMachineVersion that the program can apply. */
+      readonly supports: number;
+      /** How the previous process ended. Absent if that is not known. */
+      readonly ended?: string | undefined;
+    }
+  | { readonly kind: 'nodeStopping'; readonly run: Uint8Array }
+  /** Once a day: what is installed and configured at this node. */
+  | { readonly kind: 'nodeReport'; readonly report: NodeReport }
+  | ({ readonly kind: 'backupMade' } & BackupMade)
+  /** The node has no copy any more of the key with this SHA-256, which was replaced or compromised. */
+  | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
+  /** The node's own tree differs from the published one. */
+  | { readonly kind: 'diverged'; readonly detail: string }
+  /** A peer has signed another tree than this node; `evidence` is the checkpoint with its signature. */
+  | { readonly kind: 'forkEvidence'; readonly detail: string; readonly evidence: Uint8Array }
+  /** Messages to subscribers that arrived, or never will. */
+  | { readonly kind: 'noticesSent'; readonly results: readonly NoticeSent[] }
+  /** The client's signed acknowledgement of the notice at leaf `notice`. */
+  | {
+      readonly kind: 'noticeAcknowledged';
+      readonly device: string;
+      readonly notice: number;
+      readonly statement: Uint8Array;
+      readonly signature: Uint8Array;
+    }
+  /** The report of a subscriber on one month, derived from the log (src/report). */
+  | ({ readonly kind: 'report' } & ReportFound)
+  /** Which bytes another node derived for it. */
+  | ({ readonly kind: 'reportDerived' } & Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>)
+  /** A published checkpoint that names membership `version`. */
+  | { readonly kind: 'membershipAttested'; readonly version: number; readonly note: Uint8Array }
+  /** The file of `taad recover`, see src/verify/members/recovery.ts. From version 7 on, `at` says when it was carried out. */
+  | { readonly kind: 'recovery'; readonly file: Uint8Array; readonly at?: TaiNs | undefined }
+  /** Makes a checkpoint boundary at the present end of the tree; makes no record. */
+  | { readonly kind: 'checkpoint' }
+  /** Records the digest of the state as it was before this entry. */
+  | { readonly kind: 'stateDigest' }
+  /** Has the root of the lists of doubts recorded with the present time. */
+  | { readonly kind: 'doubtRoot' }
+  /** Laboratories only: each item becomes a record of its own. */
+  | { readonly kind: 'labAppend'; readonly items: readonly Uint8Array[] };
+
+/** What became of one notice on one way. */
+export interface NoticeSent {
+  readonly subscriber: string;
+  /** Hash of the details that named the contact, and its place there, from 0. */
+  readonly details: Uint8Array;
+  readonly contact: number;
+  /** Leaf of the notice. */
+  readonly notice: number;
+  readonly outcome: (typeof noticeOutcomes)[number];
+  /** What the server of the subscriber answered, without its text: that repeats addresses. */
+  readonly reply: string;
+}
+
+/** `deferred`: it has not arrived so far, and is still owed. */
+export const noticeOutcomes = ['delivered', 'refused', 'deferred'] as const;
+
+export interface ReportFound {
+  readonly subscriber: string;
+  readonly month: Month;
+  /** 1, and one more for each correction. */
+  readonly number: number;
+  /** SHA-256 of the file. */
+  readonly hash: Uint8Array;
+  /** Hash of what it says, whatever its number. */
+  readonly says: Uint8Array;
+  /** Leaves of the log that it was derived from. */
+  readonly size: number;
+  /** By which the file is kept (`DocumentStore`). */
+  readonly document: Uint8Array;
+}
+
+export type TestimonyKind = Testimony['kind'];
+
+export const testimonyKinds = [
+  'measure',
+  'confirm',
+  'issue',
+  'void',
+  'sessionOpen',
+  'sessionClose',
+  'stopAcknowledged',
+  'clockTransition',
+  'clockComparison',
+  'clockAnomaly',
+  'leapCheck',
+  'accessDenied',
+  'logRead',
+  'nodeStarted',
+  'nodeStopping',
+  'nodeReport',
+  'backupMade',
+  'keyDestroyed',
+  'diverged',
+  'forkEvidence',
+  'noticesSent',
+  'noticeAcknowledged',
+  'report',
+  'reportDerived',
+  'membershipAttested',
+  'recovery',
+  'checkpoint',
+  'stateDigest',
+  'labAppend',
+  'doubtRoot',
+] as const satisfies readonly TestimonyKind[];
+
+/** Those that version 5 of the state machine does not know. */
+export const testimonySince6: readonly TestimonyKind[] = [
+  'logRead',
+  'nodeReport',
+  'backupMade',
+  'keyDestroyed',
+  'noticesSent',
+  'noticeAcknowledged',
+  'report',
+  'reportDerived',
+];
+
+/** Those that version 6 does not know either. */
+export const testimonySince7: readonly TestimonyKind[] = ['doubtRoot'];
+
+export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
+
+export const MAX_SAMPLES = 64;
+export const MAX_CERTIFICATE = 16_384;
+export const MAX_CLIENT_STATEMENT = 16_384;
+/** So many fit into one record. */
+export const MAX_NOTICES_SENT = 100;
+/** A record with an item of this size still fits into one leaf (65,535 bytes). */
+export const MAX_LAB_ITEM = 65_000;
+export const MAX_LAB_ITEMS = 4_096;
+/** Free texts, with the length in UTF-16 code units to which they are truncated when they are written. */
+export const textLimits = {
+  software: 64,
+  version: 64,
+  code: 64,
+  source: 128,
+  address: 128,
+  identity: 400,
+  detail: 1000,
+} as const;

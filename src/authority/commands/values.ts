@@ -1,0 +1,47 @@
+/** Values that several kinds of testimony have. The limits of instants and lengths keep every later sum of them within 64 bits. */
+
+import { CborError, type CborValue } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import { parseMonth, type Month } from '../../time/month.js';
+import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
+
+const MAX_INSTANT = 1n << 62n;
+export const MAX_LENGTH = 1n << 60n;
+
+export const readInstant = (reader: CborReader, key: string): TaiNs => asInstant(reader.value(key), key);
+
+export const isInstant = (value: bigint): boolean => -MAX_INSTANT <= value && value <= MAX_INSTANT;
+
+export function asInstant(value: CborValue, path: string): TaiNs {
+  if (typeof value !== 'number' && typeof value !== 'bigint') {
+    throw new CborError('wrongType', path, 'an instant is expected');
+  }
+  const instant = BigInt(value);
+  if (!isInstant(instant)) {
+    throw new CborError('outOfRange', path, 'an instant between the years 1824 and 2116 is expected');
+  }
+  return taiNs(instant);
+}
+
+export function readLength(reader: CborReader, key: string): DurNs {
+  const value = reader.int64(key);
+  if (value > MAX_LENGTH || value < -MAX_LENGTH) {
+    throw new CborError('outOfRange', key, 'a length of at most 36 years is expected');
+  }
+  return durNs(value);
+}
+
+/** @throws CborError */
+export function readMonth(reader: CborReader, key: string): Month {
+  const month = parseMonth(reader.text(key, { max: 7 }));
+  if (month === null) throw new CborError('outOfRange', key, 'a month like 2026-11 is expected');
+  return month;
+}
+
+export const readDevice = (reader: CborReader): string => reader.text('device', { min: 1, max: 64 });
+
+export function readOffset(reader: CborReader): number {
+  const value = reader.int('taiMinusUtc');
+  if (value < -1000 || value > 1000) throw new CborError('outOfRange', 'taiMinusUtc', 'seconds are expected');
+  return value;
+}

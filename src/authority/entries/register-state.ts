@@ -1,0 +1,95 @@
+/** The register in the replicated state, and in its image. ./register.ts says what may happen to it. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { hexOf } from '../../base/bytes.js';
+import type { CborObject } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import type { Entry } from '../../register/entry.js';
+import { packEntries, unpackEntries } from './entry-rows.js';
+import { malformedState } from '../errors.js';
+import { bornNames, namesBody, readNames, type NamesState } from '../subscribers/names.js';
+import { PackedList } from '../packed-list.js';
+
+export const MAX_DOCUMENTS = 65_536;
+/** Erased documents by which a node that was away recognises what it has to erase. The oldest are forgotten first. */
+export const MAX_ERASED = 4_096;
+
+/** A file that every node keeps in its data directory. */
+export interface NamedDocument {
+  /** SHA-256(salt ‖ bytes). */
+  readonly hash: Uint8Array;
+  /** The record that named it first. */
+  readonly leaf: LeafIndex;
+}
+
+export class RegisterState {
+  /** Number of the newest entry; 0 before the first. */
+  last: number;
+  /** What else can be erased. */
+  readonly names: NamesState;
+  readonly #entries: PackedList<number, Entry>;
+  readonly #documents: PackedList<string, NamedDocument>;
+  readonly #erased: PackedList<string, NamedDocument>;
+
+  /** @param image without one, the register is empty */
+  constructor(image?: CborReader) {
+    const last = image?.uint('last') ?? 0;
+    const entries = { pack: packEntries, unpack: (bytes: Uint8Array) => unpackEntries(bytes, last) };
+    const documents = { pack: packDocuments, unpack: unpackDocuments };
+    this.last = last;
+    this.names = image?.optionalMap('names', readNames) ?? bornNames();
+    this.#entries = new PackedList(entries, image?.bytes('entries'));
+    this.#documents = new PackedList(documents, image?.bytes('documents', { max: MAX_DOCUMENTS * PACKED }));
+    this.#erased = new PackedList(documents, image?.bytes('erased', { max: MAX_ERASED * PACKED }));
+  }
+
+  /** By number, ascending. */
+  get entries(): Map<number, Entry> {
+    return this.#entries.map;
+  }
+
+  /** By hash, hexadecimal, in the order in which records named them. */
+  get documents(): Map<string, NamedDocument> {
+    return this.#documents.map;
+  }
+
+  /** The same for those that were erased. */
+  get erased(): Map<string, NamedDocument> {
+    return this.#erased.map;
+  }
+
+  /** Absent while nobody has used it. */
+  image(): CborObject | undefined {
+    const [documents, erased, names] = [this.#documents.bytes, this.#erased.bytes, namesBody(this.names)];
+    if (this.last === 0 && documents.length === 0 && erased.length === 0 && names === undefined)
+      return undefined;
+    return { last: this.last, entries: this.#entries.bytes, documents, erased, names };
+  }
+}
+
+/** Hash and leaf in 40 bytes. */
+const PACKED = 40;
+
+function packDocuments(documents: readonly NamedDocument[]): Uint8Array {
+  const bytes = new Uint8Array(documents.length * PACKED);
+  const view = new DataView(bytes.buffer);
+  let at = 0;
+  for (const { hash, leaf } of documents) {
+    bytes.set(hash, at);
+    view.setUint32(at + 32, Math.floor(leaf / 2 ** 32));
+    view.setUint32(at + 36, leaf % 2 ** 32);
+    at += PACKED;
+  }
+  return bytes;
+}
+
+function unpackDocuments(bytes: Uint8Array): Map<string, NamedDocument> {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const documents = new Map<string, NamedDocument>();
+  for (let at = 0; at + PACKED <= bytes.length; at += PACKED) {
+    const hash = bytes.slice(at, at + 32);
+    documents.set(hexOf(hash), { hash, leaf: view.getUint32(at + 32) * 2 ** 32 + view.getUint32(at + 36) });
+  }
+  if (documents.size * PACKED !== bytes.length) throw malformedState('a list of documents is damaged');
+  return documents;
+}

@@ -1,0 +1,199 @@
+/**
+ * The register (台帳) in the replicated state: entries that are open or were closed lately, and the documents that every node keeps.
+ * The log has all that ever stood in it. Orders about it stand in ../orders/open-entry.ts and beside it.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { hexOf } from '../../base/bytes.js';
+import { ELSEWHERE, EVERYBODY, MAX_SUBSCRIBERS, type Entry, type EntryFields } from '../../register/entry.js';
+import type { IncidentCause } from '../../register/incidents.js';
+import { entryKinds, firstStage, type EntryKind } from '../../register/kinds.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { personNamed } from '../../verify/members/people.js';
+import { MAX_ENTRIES } from './entry-rows.js';
+import { refuse, type CommandRefusal } from '../refusals.js';
+import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } from './register-state.js';
+import type { State } from '../state.js';
+import type { Turn } from '../apply-context.js';
+
+/** People cannot open the last ones, so that there is always room for incidents. */
+const FOR_INCIDENTS = 256;
+/** How long a closed entry is remembered: what is due every year stays until it was done again. */
+const REMEMBERED = 400n * 86_400n * NS_PER_S;
+
+// ---- entries -------------------------------------------------------------------------------------------------------
+
+export interface NewEntry {
+  readonly kind: EntryKind;
+  readonly fields: Partial<EntryFields>;
+}
+
+/** The entry of the TAA policy in force. */
+export const practiceEntry = ({ entries }: RegisterState): Entry | undefined =>
+  [...entries.values()].find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
+
+/** Why these cannot be opened now, or null. */
+export function faultOfOpening(state: State, entries: readonly NewEntry[]): CommandRefusal | null {
+  const { register } = state;
+  // Closed ones make room for them.
+  const open = [...register.entries.values()].filter(({ closed }) => closed === null).length;
+  if (open + entries.length > MAX_ENTRIES - FOR_INCIDENTS)
+    return refuse('REGISTER_FULL', 'as many entries are open as are allowed; close some');
+  const policies = entries.filter(({ kind }) => kind === 'taa-policy').length;
+  if (policies > (practiceEntry(register) === undefined ? 1 : 0))
+    return refuse('ENTRY_NOT_ALLOWED', 'there is one TAA policy; publish a new version of it');
+  for (const { fields } of entries) {
+    const fault = faultOfFields(state, fields);
+    if (fault !== null) return fault;
+  }
+  return noRoomFor(
+    register,
+    entries.flatMap(({ fields }) => documentsOf(fields)),
+  );
+}
+
+/** @param before the entry that is changed */
+export function faultOfFields(
+  state: State,
+  fields: Partial<EntryFields>,
+  before: Entry | null = null,
+): CommandRefusal | null {
+  const { register, people } = state;
+  const { responsible, of, from, until } = { ...before, ...fields };
+  const named = fields.responsible === ELSEWHERE ? null : (fields.responsible ?? null);
+  const person = named === null ? null : personNamed(people.known, named);
+  if (person === undefined || person?.suspended === true)
+    return refuse('ENTRY_NOT_ALLOWED', `${responsible} is not registered, or suspended; name somebody else`);
+  if (person?.role === 'subscriber')
+    return refuse('ENTRY_NOT_ALLOWED', `${responsible} belongs to a subscriber; name somebody of the TAA`);
+  if (fields.of != null && (!register.entries.has(fields.of) || of === before?.number))
+    return refuse('ENTRY_NOT_ALLOWED', `there is no entry ${of} to which it could belong`);
+  if (from != null && until != null && from > until)
+    return refuse('ENTRY_NOT_ALLOWED', 'its last day comes before its first');
+  return null;
+}
+
+export function noRoomFor(
+  { documents }: RegisterState,
+  hashes: readonly Uint8Array[],
+): CommandRefusal | null {
+  const added = new Set(hashes.map(hexOf).filter((name) => !documents.has(name)));
+  return documents.size + added.size > MAX_DOCUMENTS
+    ? refuse('REGISTER_FULL', 'as many documents are kept as are allowed; erase some')
+    : null;
+}
+
+/** The documents that an order names, the texts among them. */
+export const documentsOf = ({ documents = [], texts }: Partial<EntryFields>): readonly Uint8Array[] =>
+  texts == null ? documents : [texts, ...documents];
+
+type Found =
+  { readonly ok: true; readonly entry: Entry } | { readonly ok: false; readonly refusal: CommandRefusal };
+
+/** The entry that an order takes a step further, if it stands as the signer saw it. */
+export function openEntryOf(
+  { entries }: RegisterState,
+  named: { readonly entry: number; readonly kind: EntryKind; readonly after: LeafIndex },
+): Found {
+  const entry = entries.get(named.entry);
+  const no = (...why: Parameters<typeof refuse>): Found => ({ ok: false, refusal: refuse(...why) });
+  if (entry?.kind !== named.kind) return no('ENTRY_UNKNOWN', `there is no ${named.kind} ${named.entry}`);
+  if (entry.closed !== null) return no('ENTRY_CLOSED');
+  return entry.changed === named.after ? { ok: true, entry } : no('ENTRY_CHANGED');
+}
+
+/** @param leaf the record that opens it */
+export function addEntry(turn: Turn, { kind, fields }: NewEntry, leaf: LeafIndex): Entry {
+  const { register } = turn.state;
+  forget(register, turn.time);
+  register.last += 1;
+  const entry: Entry = {
+    of: null,
+    sites: [],
+    subscribers: [],
+    responsible: null,
+    from: null,
+    until: null,
+    due: null,
+    since: kind === 'incident' ? turn.time : null,
+    expected: null,
+    readers: entryKinds[kind].readers,
+    documents: [],
+    texts: null,
+    ...fields,
+    number: register.last,
+    kind,
+    stage: firstStage(kind),
+    opened: leaf,
+    changed: leaf,
+    closed: null,
+    outcome: null,
+  };
+  register.entries.set(register.last, entry);
+  for (const hash of documentsOf(fields)) nameDocument(turn, { hash, leaf });
+  return entry;
+}
+
+const isForgotten = ({ closed }: Entry, time: TaiNs): boolean =>
+  closed !== null && closed + REMEMBERED <= time;
+
+function forget({ entries }: RegisterState, time: TaiNs): void {
+  for (const [number, entry] of entries) if (isForgotten(entry, time)) entries.delete(number);
+  if (entries.size < MAX_ENTRIES) return;
+  const oldest = [...entries.values()].find(({ closed }) => closed !== null);
+  if (oldest !== undefined) entries.delete(oldest.number);
+}
+
+// ---- incidents -----------------------------------------------------------------------------------------------------
+
+/** What happened, for an incident that begins by itself. */
+export interface Incident {
+  readonly cause: IncidentCause;
+  /** The record of what happened. */
+  readonly leaf: LeafIndex;
+  /** Empty or absent: no site, or no subscriber, in particular. */
+  readonly sites?: readonly string[];
+  readonly subscribers?: readonly string[];
+}
+
+/**
+ * Opens an incident because of what this entry of the log says. To be called after `Turn.record`, from orders and testimony alike.
+ * @returns its number in the register; null before version 6, and when too many are open
+ */
+export function openIncident(turn: Turn, incident: Incident): number | null {
+  const { version, register } = turn.state;
+  if (version < 6) return null;
+  forget(register, turn.time);
+  if (register.entries.size >= MAX_ENTRIES) return null;
+  const { cause, leaf: because, sites = [], subscribers: named = [] } = incident;
+  const subscribers = named.length > MAX_SUBSCRIBERS ? [EVERYBODY] : named;
+  const leaf = turn.record('incident', { entry: register.last + 1, cause, because, sites, subscribers });
+  return addEntry(turn, { kind: 'incident', fields: { sites, subscribers } }, leaf).number;
+}
+
+// ---- documents -----------------------------------------------------------------------------------------------------
+
+/**
+ * Puts a document on the list of those that every node keeps, and that a new node fetches from the others. Whoever proposes the entry
+ * made sure that a majority has it on disk (src/node/catch-up/documents.ts). One that was erased may be added anew.
+ * @returns false if the list is full
+ */
+export function nameDocument({ state }: Turn, document: NamedDocument): boolean {
+  const { documents, erased } = state.register;
+  const name = hexOf(document.hash);
+  if (documents.has(name)) return true;
+  if (documents.size >= MAX_DOCUMENTS) return false;
+  erased.delete(name);
+  documents.set(name, document);
+  return true;
+}
+
+/** Every node removes the file, whoever still names it. */
+export function eraseDocument({ state }: Turn, document: NamedDocument): void {
+  const { documents, erased } = state.register;
+  const name = hexOf(document.hash);
+  documents.delete(name);
+  erased.set(name, document);
+  const [oldest] = erased.keys();
+  if (erased.size > MAX_ERASED && oldest !== undefined) erased.delete(oldest);
+}

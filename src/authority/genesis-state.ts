@@ -1,0 +1,67 @@
+/** The replicated state of a new cluster, and the first leaf of its log. */
+
+import { taiNs } from '../time/types.js';
+import { genesisDocument, genesisHash, type Genesis } from '../verify/genesis.js';
+import { membershipOfGenesis } from '../verify/members/membership.js';
+import { bornDoubts } from './doubts.js';
+import { AuthorityError, newerVersion, olderVersion } from './errors.js';
+import { bornMembers } from './members/members.js';
+import { emptyOutbox } from './subscribers/outbox.js';
+import { bornPeople } from './members/people.js';
+import { encodePolicy, partSince6, policyOfGenesis } from './policy.js';
+import { encodeRecord, leafRandom } from './records.js';
+import { RegisterState } from './entries/register-state.js';
+import { bornReports } from './subscribers/reports.js';
+import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
+
+/** @throws AuthorityError for an unusable policy, or a version that this program does not know */
+export function bornState(genesis: Genesis): { readonly state: State; readonly leaf: Uint8Array } {
+  const policy = policyOfGenesis(genesis.policy, genesis.lab);
+  const version = genesis.stateMachineVersion ?? 1;
+  if (version > SUPPORTED_VERSION) throw newerVersion(version);
+  if (version < OLDEST_VERSION) throw olderVersion(version);
+  const newer = version < 6 ? partSince6(policy) : undefined;
+  if (newer !== undefined)
+    throw new AuthorityError('POLICY_MALFORMED', `${newer} in the policy needs state machine version 6`);
+  const state: State = {
+    version,
+    policy,
+    leap: { table: null, entries: [] },
+    members: bornMembers(membershipOfGenesis(genesis)),
+    people: bornPeople(genesis),
+    devices: new Map(),
+    identities: new Map(),
+    nodes: new Map(),
+    pending: new Map(),
+    nextDeadline: null,
+    minute: 0n,
+    denials: new Map(),
+    statements: new Map(),
+    commands: new CommandMemory(),
+    delayable: new Map(),
+    releases: new Map(),
+    register: new RegisterState(),
+    outbox: emptyOutbox(),
+    reports: bornReports(),
+    spentKeys: new Map(),
+    doubts: bornDoubts,
+    backups: new Map(),
+    interruptions: [],
+    recoveries: [],
+    uncovered: 1,
+    lastBoundary: taiNs(0n),
+  };
+  const hash = genesisHash(genesisDocument(genesis));
+  const leaf = encodeRecord(
+    { type: 'genesis', time: genesis.createdAt, index: 0, node: '', rnd: leafRandom(hash, 0, 0) },
+    {
+      cluster: genesis.clusterId,
+      genesis: hash,
+      lab: genesis.lab,
+      members: genesis.members.map(({ id, site, kind }) => ({ id, site, kind })),
+      policy: encodePolicy(policy),
+      stateMachineVersion: version,
+    },
+  );
+  return { state, leaf };
+}

@@ -1,0 +1,169 @@
+/**
+ * How an ordered change of the members comes into force: with the consensus entry that completes it, which is the same on every
+ * node. A configuration that nobody ordered is recorded as an anomaly and changes nothing here. A published checkpoint then
+ * attests the change.
+ */
+
+import type { CborObject } from '../../base/cbor.js';
+import { holdsOnly, possibleMeasurers, readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import {
+  isVoter,
+  memberOf,
+  membershipHash,
+  votersOf,
+  type Member,
+  type Membership,
+} from '../../verify/members/membership.js';
+import type { Configuration } from '../api.js';
+import { voidForNode } from '../audits/apply.js';
+import {
+  currentMembership,
+  policyAt,
+  targetMembership,
+  type MembersState,
+  type PendingMembership,
+} from './members.js';
+import type { RecordFields } from '../records.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import type { Testimony } from '../commands/node-commands.js';
+import type { Turn } from '../apply-context.js';
+
+/** Records a committed configuration. If it completes the ordered change, the new membership is in force from here on. */
+export function applyConfiguration(
+  turn: Turn,
+  index: number,
+  payload: Uint8Array,
+  configuration: Configuration,
+): void {
+  const { members } = turn.state;
+  const participants = [...configuration.voters, ...configuration.learners];
+  const takenIn = [...(members.configuration?.incarnations.keys() ?? [])];
+  members.configuration = {
+    index,
+    payload,
+    incarnations: new Map(participants.map(({ id, incarnation }) => [id, incarnation])),
+  };
+  const fault = uncovered(members, configuration, takenIn);
+  const facts = {
+    voters: configuration.voters.map(nodeBody),
+    outgoing: configuration.outgoing === null ? null : [...configuration.outgoing],
+    learners: configuration.learners.map((learner) => ({ ...nodeBody(learner), kind: learner.kind })),
+  };
+  if (fault !== null) {
+    turn.record('membershipAnomaly', facts);
+    turn.events.push({ kind: 'membershipAnomaly', detail: fault });
+  } else if (members.pending !== null && completes(members.pending.target, configuration)) {
+    bringIntoForce(turn, members.pending, facts);
+  } else
+    turn.record('membershipChanged', {
+      ...facts,
+      inForce: false,
+      version: currentMembership(members).version,
+    });
+  const { voters, outgoing, learners } = configuration;
+  const taken = new Set([...voters, ...learners].map(({ id }) => id).concat(outgoing ?? []));
+  members.withdrawn = members.withdrawn.filter(
+    ({ id }) => taken.has(id) && memberOf(targetMembership(members), id) === undefined,
+  );
+  turn.events.push({ kind: 'membershipChanged' });
+}
+
+const nodeBody = ({ id, incarnation }: Configuration['voters'][number]): CborObject => ({
+  node: id,
+  incarnation,
+});
+
+function bringIntoForce(turn: Turn, pending: PendingMembership, facts: RecordFields): void {
+  const { order, leaf, target, people, allowed } = pending;
+  const { members } = turn.state;
+  const before = currentMembership(members);
+  const inForce = turn.record('membershipChanged', {
+    ...facts,
+    inForce: true,
+    version: target.version,
+    hash: membershipHash(target),
+    order: leaf,
+    members: target.members.map(({ id, site, kind }) => ({ node: id, site, kind })),
+    quorum: target.quorum,
+    distinctSites: target.distinctSites,
+  });
+  members.changes = [
+    ...members.changes,
+    { order, membership: target, inForce, attested: null, people, allowed },
+  ];
+  members.pending = null;
+  turn.state.people = {
+    ...turn.state.people,
+    appointments: turn.state.people.appointments.slice(people.length),
+  };
+  for (const { id } of before.members) if (memberOf(target, id) === undefined) voidForNode(turn, id);
+}
+
+/**
+ * Why no order covers this configuration, or null.
+ * @param takenIn participants of the previous configuration. Consensus completes a change that it has begun even if the
+ *   order is withdrawn: a node that was added by that order may still become a voter, until the leader removes it again
+ */
+function uncovered(
+  members: MembersState,
+  { voters, outgoing, learners }: Configuration,
+  takenIn: readonly string[],
+): string | null {
+  const current = currentMembership(members);
+  const target = targetMembership(members);
+  const isOrdered = (names: readonly string[]): boolean =>
+    sameNames(names, votersOf(current)) || sameNames(names, votersOf(target)) || isWithdrawn(names);
+  const isWithdrawn = (names: readonly string[]): boolean =>
+    votersOf(current).every(({ id }) => names.includes(id)) &&
+    names.every((id) => takenIn.includes(id) || memberOf(current, id) !== undefined);
+  const names = voters.map(({ id }) => id);
+  if (!isOrdered(names)) return `consensus took the voters ${names.join(', ')} without an order`;
+  if (outgoing !== null && !isOrdered(outgoing))
+    return `consensus left the voters ${outgoing.join(', ')} without an order`;
+  const stranger = learners.find(
+    ({ id }) => !memberOf(current, id) && !memberOf(target, id) && !takenIn.includes(id),
+  );
+  return stranger === undefined ? null : `consensus took the learner ${stranger.id} without an order`;
+}
+
+function completes(target: Membership, { voters, outgoing, learners }: Configuration): boolean {
+  const standbys = learners.filter(({ kind }) => kind === 'standby').map(({ id }) => id);
+  return (
+    outgoing === null &&
+    learners.length === standbys.length &&
+    sameNames(
+      voters.map(({ id }) => id),
+      votersOf(target),
+    ) &&
+    sameNames(
+      standbys,
+      target.members.filter((member) => !isVoter(member)),
+    )
+  );
+}
+
+const sameNames = (names: readonly string[], members: readonly Member[]): boolean =>
+  names.length === members.length && members.every(({ id }) => names.includes(id));
+
+/** Records a published checkpoint that names the newest membership. From here on, lines of the new members alone are enough. */
+export function attestMembership(
+  turn: Turn,
+  { version, note }: Extract<Testimony, { kind: 'membershipAttested' }>,
+): CommandOutcome {
+  const { members } = turn.state;
+  const last = members.changes.at(-1);
+  if (last?.membership.version !== version) return refuse('ATTESTATION_WRONG');
+  if (last.attested !== null) return accept(last.attested.leaf);
+  const policy = policyAt(members, turn.nextLeaf);
+  const size = readCheckpoint(note)?.checkpoint.size ?? 0;
+  const previousNote = members.changes.at(-2)?.attested?.note;
+  const previous = previousNote === undefined ? 0 : (readCheckpoint(previousNote)?.checkpoint.size ?? 0);
+  const verdict = verifyCheckpoint(note, policy, turn.deps.verifier, possibleMeasurers(policy));
+  if (!verdict.ok || size <= last.inForce || size <= previous) return refuse('ATTESTATION_WRONG');
+  // The note becomes part of every later receipt, so it must not contain anything else.
+  if (!holdsOnly(note, verdict.lines)) return refuse('ATTESTATION_WRONG');
+  const leaf = turn.record('membershipAttested', { version, size, note });
+  members.changes = [...members.changes.slice(0, -1), { ...last, attested: { leaf, note } }];
+  turn.events.push({ kind: 'membershipChanged' });
+  return accept(leaf);
+}

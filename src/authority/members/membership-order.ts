@@ -1,0 +1,150 @@
+/**
+ * What an order about members does: it sets the membership that consensus is to bring about. One change at a time: the next one
+ * can be ordered only when the last is in force and attested, so that a verifier can follow them one by one
+ * (src/verify/members/membership-chain.ts).
+ */
+
+import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
+import {
+  MAX_MEMBERS,
+  MAX_VOTERS,
+  canPublish,
+  changeMembership,
+  memberOf,
+  votersOf,
+  type Member,
+  type Membership,
+} from '../../verify/members/membership.js';
+import type { MembershipOrder } from '../../verify/members/membership-orders.js';
+import { currentMembership, issuerWith, targetMembership, type MembersState } from './members.js';
+import type { Given } from '../orders/kind.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import type { Turn } from '../apply-context.js';
+
+export const keysOfMember = ({ issuingKey, logKey, tlsKey }: Member): readonly Uint8Array[] => [
+  issuingKey,
+  ed25519Spki(logKey),
+  ...(tlsKey === null ? [] : [tlsKey]),
+];
+
+export function orderMembership(
+  turn: Turn,
+  order: MembershipOrder,
+  { signed, record, proposal }: Given,
+): CommandOutcome {
+  const { members } = turn.state;
+  if (order.command === 'removeNode' && isPendingAddition(members, order.node)) {
+    return withdraw(turn, order, record);
+  }
+  // Whoever ordered it may have meant to take back an addition.
+  if (order.command === 'removeNode' && joinedAt(members, order.node) > (proposal ?? Infinity))
+    return refuse('ORDER_OVERTAKEN');
+  const endsPromotion = order.command === 'removeNode' && isPendingPromotion(members, order.node);
+  if ((members.pending !== null && !endsPromotion) || members.changes.at(-1)?.attested === null)
+    return refuse('CHANGE_IN_PROGRESS', waitingFor(members));
+  const changed = changeMembership(currentMembership(members), order);
+  if (!changed.ok) return refuse(changed.fault, changed.detail);
+  // The membership names only the issuing keys with which its members came.
+  if ('member' in order && members.issuers.size > 0) {
+    const owner = issuerWith(turn.state, order.member.issuingKey);
+    if (owner !== undefined)
+      return refuse('NAME_OR_KEY_USED', `the issuing key is, or was, that of ${owner}`);
+  }
+  const voters = votersOf(changed.membership);
+  // Consensus would never carry out either of the next two, and the pending order would block all others.
+  if (voters.length > MAX_VOTERS) {
+    return refuse(
+      'TOO_MANY_MEMBERS',
+      `there would be ${voters.length} voters, consensus takes ${MAX_VOTERS}`,
+    );
+  }
+  if (voters.every(({ kind }) => kind === 'witness')) {
+    return refuse(
+      'TOO_FEW_REMAIN',
+      'only witnesses would vote, and none of them may lead; add a full member first',
+    );
+  }
+  const refusal = cannotAttest(currentMembership(members), changed.membership);
+  if (refusal !== null) return refusal;
+  if ('member' in order) {
+    const { genesis, deps } = turn;
+    // Not at cluster time: it never goes back, and if a false reference had once taken it years ahead, no member could
+    // be added for as long. Whether the certificate is valid is checked for each measurement.
+    const fault = deps.statements.memberFault(order.member, genesis, null, deps.verifier);
+    if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
+  }
+  const leaf = record({ withdraws: members.pending?.leaf });
+  const { appointments: people } = turn.state.people;
+  members.pending = { order: signed, leaf, target: changed.membership, people, allowed: null };
+  turn.events.push({ kind: 'membershipChanged' });
+  return accept(leaf);
+}
+
+/**
+ * What the pending change is waiting for, and the remedy; undefined if it is not a new member. Only an addition can
+ * safely be withdrawn (docs/operator.md).
+ */
+function waitingFor(members: MembersState): string | undefined {
+  const target = targetMembership(members);
+  const newcomer = target.members.find(({ id }) => isPendingAddition(members, id));
+  if (newcomer === undefined) return undefined;
+  const { id, address } = newcomer;
+  const replaces = currentMembership(members).members.some(
+    (member) => memberOf(target, member.id) === undefined,
+  );
+  const otherwise = replaces ? '' : `, or take the order back: taactl node remove ${id}`;
+  return `${id} is ordered in and not in force yet; start it, reachable at ${address}${otherwise}`;
+}
+
+/**
+ * The checkpoint that attests a change must satisfy the policy of the previous members as well, and those who have left
+ * sign nothing. Without it no checkpoint would ever be published again.
+ */
+function cannotAttest(before: Membership, after: Membership): CommandOutcome | null {
+  const staying = votersOf(before).filter(({ id }) => memberOf(after, id) !== undefined);
+  if (staying.length < before.quorum) return refuse('TOO_FEW_REMAIN');
+  if (canPublish(before, staying)) return null;
+  return refuse(
+    'TOO_FEW_REMAIN',
+    `the present voters that stay are at fewer than the ${before.distinctSites} sites that must attest the change; ` +
+      'add a voter at another site first',
+  );
+}
+
+/** Leaf of the record that the member came into force; −1 for one of the genesis, and for nobody. */
+function joinedAt({ first, changes }: MembersState, node: string): number {
+  if (memberOf(first, node) !== undefined) return -1;
+  return changes.find(({ membership }) => memberOf(membership, node) !== undefined)?.inForce ?? -1;
+}
+
+function isPendingAddition(members: MembersState, node: string): boolean {
+  const current = memberOf(currentMembership(members), node);
+  return current === undefined && memberOf(targetMembership(members), node) !== undefined;
+}
+
+/**
+ * Whether the standby `node` is being promoted. If it is lost before it has caught up, it never becomes a voter, and
+ * its removal ends the promotion. It cannot become a standby again: consensus may already count it as a voter, and a
+ * voter that leaves cannot come back.
+ */
+function isPendingPromotion(members: MembersState, node: string): boolean {
+  const { pending } = members;
+  const isStandby = memberOf(currentMembership(members), node)?.kind === 'standby';
+  return isStandby && pending?.allowed === null && memberOf(pending.target, node)?.kind === 'full';
+}
+
+/** Withdraws an addition that never came into force. The membership stays as it is. */
+function withdraw(
+  turn: Turn,
+  order: Extract<MembershipOrder, { command: 'removeNode' }>,
+  record: Given['record'],
+): CommandOutcome {
+  const { members } = turn.state;
+  const leaf = record({ withdraws: members.pending?.leaf });
+  const added = memberOf(targetMembership(members), order.node);
+  const others = members.withdrawn.filter(({ id }) => id !== order.node);
+  members.withdrawn = [...others, ...(added === undefined ? [] : [added])].slice(-MAX_MEMBERS);
+  members.pending = null;
+  turn.events.push({ kind: 'membershipChanged' });
+  return accept(leaf);
+}

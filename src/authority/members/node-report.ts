@@ -1,0 +1,247 @@
+/**
+ * The daily report of a node: what is installed and configured there, which nothing else in the log shows. It states facts; whether
+ * they meet any criteria is decided by whoever reads them (src/compliance). Testimony and record have the same fields.
+ */
+
+import type { PosixSeconds } from '../../base/calendar.js';
+import { asText, asUint, type CborReader } from '../../base/cbor-reader.js';
+import type { DurNs } from '../../time/types.js';
+import type { RecordFields } from '../records.js';
+import { readLength } from '../commands/values.js';
+
+export interface NodeReport {
+  readonly program: { readonly version: string; readonly node: string; readonly openssl: string };
+  readonly files: InstalledFiles & Tracked;
+  readonly host: HostFacts;
+  readonly listeners: readonly { readonly function: string; readonly address: string }[];
+  readonly sources: readonly ReportedSource[];
+  readonly keys: readonly ReportedKey[];
+  readonly algorithms: {
+    /** Edition of the allow-list. */
+    readonly list: string;
+    readonly tls: readonly string[];
+    /** Names of what is used here although the list does not have it. */
+    readonly exceptions: readonly string[];
+  };
+  readonly hostClock: ComparedClock;
+  /** Codes of what is wrong with the clock of the host. */
+  readonly hostFindings: readonly string[];
+  readonly otherClocks: readonly ComparedClock[];
+  /** Absent while the register has no TAA policy. */
+  readonly practice?: ExaminedPractice | undefined;
+  /** Absent before version 7 of the state machine. */
+  readonly safeguards?: Safeguards | undefined;
+}
+
+/** The first version of the state machine that records `safeguards`, and the volume of a backup. */
+export const SAFEGUARDS_SINCE = 7;
+
+export const mailProtections = ['unconfigured', 'tls', 'local', 'clear', 'credentialsInClear'] as const;
+
+/** How well the configuration of a node protects its secrets, which only that node can see. */
+export interface Safeguards {
+  /** Absent if the keys are not encrypted. */
+  readonly passphrase?:
+    | {
+        /** Its file is on the volume of the keys, so a copy of that volume holds both. */
+        readonly besideKeys: boolean;
+        /** It is plainly easy to guess. */
+        readonly weak: boolean;
+      }
+    | undefined;
+  /** `digest` is the SHA-256 of the public key. */
+  readonly tlsKey: Tracked;
+  /** The connection to the mail server. `local`: without TLS or credentials, to a relay on this host. */
+  readonly mail: (typeof mailProtections)[number];
+  /** Where the TAA policy of `practice` is published. */
+  readonly policyUrl?: string | undefined;
+}
+
+/** Something whose changes the reports follow from one to the next. */
+export interface Tracked {
+  readonly digest: Uint8Array;
+  /** When the digest last became another, and the leaf of the last report with the one before. Absent: it never did. */
+  readonly changed?: { readonly after: number; readonly at: PosixSeconds } | undefined;
+}
+
+export const pageStates = ['registered', 'other', 'unreachable'] as const;
+
+/** The TAA policy is a file, and its page is on a web server: apply can see neither. */
+export interface ExaminedPractice {
+  /** The record of the last step of its entry. */
+  readonly step: number;
+  /** 0: the entry holds no policy with all items. */
+  readonly version: number;
+  /** Values that it states, and that are not those in force. */
+  readonly outdated: readonly string[];
+  /** What its address served. */
+  readonly page: (typeof pageStates)[number];
+}
+
+export interface InstalledFiles {
+  readonly count: number;
+  /** SHA-256 of their list with the SHA-256 of each. */
+  readonly digest: Uint8Array;
+}
+
+export interface HostFacts {
+  readonly system: string;
+  readonly kernel: string;
+  readonly packages: readonly { readonly name: string; readonly version: string }[];
+  /** When a package was last installed or removed; absent if that cannot be told. */
+  readonly updated?: PosixSeconds | undefined;
+  /** The process runs as root. */
+  readonly privileged: boolean;
+  /** It can gain no privileges, and its system calls are filtered. */
+  readonly confined: boolean;
+  /** TCP ports of others that can be reached from outside the host. */
+  readonly otherPorts: readonly number[];
+}
+
+export interface ReportedSource {
+  readonly name: string;
+  readonly role: 'reference' | 'monitor';
+  readonly address: string;
+  readonly authentication: 'none' | 'aes-cmac' | 'nts';
+}
+
+export interface ReportedKey {
+  readonly name: string;
+  readonly algorithm: string;
+  readonly encrypted: boolean;
+  /** Of its certificate; absent for a key without one. */
+  readonly from?: PosixSeconds | undefined;
+  readonly until?: PosixSeconds | undefined;
+}
+
+export interface ComparedClock {
+  readonly name: string;
+  /** That clock − TAA clock lies within offset ± uncertainty. Absent: there was nothing to compare. */
+  readonly difference?: { readonly offset: DurNs; readonly uncertainty: DurNs } | undefined;
+}
+
+/** Items of a list, and UTF-16 code units of a text. What is more is cut off, so that a report is never lost for its length. */
+export const MAX_LISTED = 32;
+const MAX_TEXT = 100;
+/** A part of an address is of no use, so it has the limit that `taactl practice publish` sets. */
+const MAX_URL = 2_000;
+
+const clipped = (text: string): string => text.slice(0, MAX_TEXT).replace(/\p{Surrogate}/gu, '\ufffd');
+
+type Plain = string | number | bigint | boolean | undefined | Uint8Array | readonly Plain[] | PlainMap;
+interface PlainMap {
+  readonly [key: string]: Plain;
+}
+
+function withinLimits(value: unknown): Plain {
+  if (typeof value === 'string') return clipped(value);
+  if (Array.isArray(value)) return value.slice(0, MAX_LISTED).map(withinLimits);
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value as Plain;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withinLimits(item)]));
+}
+
+export function nodeReportBody({ safeguards, ...report }: NodeReport): RecordFields {
+  const body = withinLimits(report) as RecordFields;
+  if (safeguards === undefined) return body;
+  const policyUrl = safeguards.policyUrl?.slice(0, MAX_URL);
+  return { ...body, safeguards: { ...(withinLimits(safeguards) as RecordFields), policyUrl } };
+}
+
+const text = (reader: CborReader, key: string): string => reader.text(key, { max: MAX_TEXT });
+
+const texts = (reader: CborReader, key: string): readonly string[] =>
+  reader.array(key, (value, path) => asText(value, { max: MAX_TEXT }, path), MAX_LISTED);
+
+/**
+ * Of a testimony or a record.
+ * @param version of the state machine: an earlier one must refuse what a later one added
+ * @throws CborError
+ */
+export const readNodeReport = (reader: CborReader, version = SAFEGUARDS_SINCE): NodeReport => ({
+  program: reader.map('program', (program) => ({
+    version: text(program, 'version'),
+    node: text(program, 'node'),
+    openssl: text(program, 'openssl'),
+  })),
+  files: reader.map('files', (files) => ({ count: files.uint('count'), ...readTracked(files) })),
+  host: reader.map('host', readHost),
+  listeners: reader.maps(
+    'listeners',
+    (listener) => ({ function: text(listener, 'function'), address: text(listener, 'address') }),
+    MAX_LISTED,
+  ),
+  sources: reader.maps('sources', readSource, MAX_LISTED),
+  keys: reader.maps('keys', readKey, MAX_LISTED),
+  algorithms: reader.map('algorithms', (algorithms) => ({
+    list: text(algorithms, 'list'),
+    tls: texts(algorithms, 'tls'),
+    exceptions: texts(algorithms, 'exceptions'),
+  })),
+  hostClock: reader.map('hostClock', readClock),
+  hostFindings: texts(reader, 'hostFindings'),
+  otherClocks: reader.maps('otherClocks', readClock, MAX_LISTED),
+  practice: reader.optionalMap('practice', (practice) => ({
+    step: practice.uint('step'),
+    version: practice.uint('version'),
+    outdated: texts(practice, 'outdated'),
+    page: practice.oneOf('page', pageStates),
+  })),
+  ...(version >= SAFEGUARDS_SINCE && reader.has('safeguards')
+    ? { safeguards: reader.map('safeguards', readSafeguards) }
+    : {}),
+});
+
+const readTracked = (tracked: CborReader): Tracked => ({
+  digest: tracked.bytes('digest', { length: 32 }),
+  changed: tracked.optionalMap('changed', (changed) => ({
+    after: changed.uint('after'),
+    at: changed.uint('at'),
+  })),
+});
+
+const readSafeguards = (safeguards: CborReader): Safeguards => ({
+  passphrase: safeguards.optionalMap('passphrase', (passphrase) => ({
+    besideKeys: passphrase.bool('besideKeys'),
+    weak: passphrase.bool('weak'),
+  })),
+  tlsKey: safeguards.map('tlsKey', readTracked),
+  mail: safeguards.oneOf('mail', mailProtections),
+  policyUrl: safeguards.optionalText('policyUrl', { max: MAX_URL }),
+});
+
+const readHost = (host: CborReader): HostFacts => ({
+  system: text(host, 'system'),
+  kernel: text(host, 'kernel'),
+  packages: host.maps(
+    'packages',
+    (one) => ({ name: text(one, 'name'), version: text(one, 'version') }),
+    MAX_LISTED,
+  ),
+  updated: host.optionalUint('updated'),
+  privileged: host.bool('privileged'),
+  confined: host.bool('confined'),
+  otherPorts: host.array('otherPorts', (value, path) => asUint(value, 65_535, path), MAX_LISTED),
+});
+
+const readSource = (source: CborReader): ReportedSource => ({
+  name: text(source, 'name'),
+  role: source.oneOf('role', ['reference', 'monitor']),
+  address: text(source, 'address'),
+  authentication: source.oneOf('authentication', ['none', 'aes-cmac', 'nts']),
+});
+
+const readKey = (key: CborReader): ReportedKey => ({
+  name: text(key, 'name'),
+  algorithm: text(key, 'algorithm'),
+  encrypted: key.bool('encrypted'),
+  from: key.optionalUint('from'),
+  until: key.optionalUint('until'),
+});
+
+const readClock = (clock: CborReader): ComparedClock => ({
+  name: text(clock, 'name'),
+  difference: clock.optionalMap('difference', (difference) => ({
+    offset: readLength(difference, 'offset'),
+    uncertainty: readLength(difference, 'uncertainty'),
+  })),
+});

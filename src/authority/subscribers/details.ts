@@ -1,0 +1,68 @@
+/**
+ * Name, language and contacts of a subscriber: a CBOR map that is kept as a detached body, because it names people and can be erased.
+ * Records and state hold only SHA-256(salt ‖ body).
+ */
+
+import { encode, type CborObject, type CborValue } from '../../base/cbor.js';
+import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
+
+export const MAX_CONTACTS = 16;
+const LIMITS = { maxBytes: 16_384, maxDepth: 3 };
+
+export const languages = ['ja', 'en'] as const;
+export type Language = (typeof languages)[number];
+
+/** How somebody is told: by e-mail, or by a signed request to a server of the subscriber. */
+export const contactWays = ['email', 'webhook'] as const;
+
+export interface Contact {
+  readonly way: (typeof contactWays)[number];
+  readonly address: string;
+}
+
+export interface SubscriberDetails {
+  readonly name: string;
+  readonly language: Language;
+  readonly contacts: readonly Contact[];
+}
+
+/**
+ * What an address may look like. Every node judges it when it applies the order, with whatever program it runs: so these are plain
+ * ASCII patterns, and names of other scripts are given as DNS has them. Nothing in them can end a header or a line.
+ */
+const EMAIL = /^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]{1,64}@[A-Za-z0-9](?:[A-Za-z0-9.-]{0,189}[A-Za-z0-9])?$/;
+const HOST = '(?:[A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])';
+const URL_OF_HTTPS = new RegExp(`^https://${HOST}(?::\\d{1,5})?(?:/[!-~]{0,1024})?$`);
+const URL_OF_LABORATORY = new RegExp(`^https?://${HOST}(?::\\d{1,5})?(?:/[!-~]{0,1024})?$`);
+
+/** Why nobody can be told there, or null. @param lab laboratories may do without TLS */
+export function contactFault({ way, address }: Contact, lab: boolean): string | null {
+  if (way === 'email')
+    return EMAIL.test(address) ? null : 'is no plain e-mail address such as ops@example.jp';
+  const pattern = lab ? URL_OF_LABORATORY : URL_OF_HTTPS;
+  return pattern.test(address) ? null : 'is no URL such as https://tsa.example.jp/taa-notices';
+}
+
+export const encodeDetails = ({ name, language, contacts }: SubscriberDetails): Uint8Array =>
+  encode({ v: 1, name, language, contacts: contacts.map((contact): CborObject => ({ ...contact })) });
+
+/** Null for anything else. */
+export function decodeDetails(body: Uint8Array): SubscriberDetails | null {
+  const read = parse(() => decodeMap(body, 'subscriber', readDetails, LIMITS));
+  return read.ok ? read.value : null;
+}
+
+function readDetails(reader: CborReader): SubscriberDetails {
+  reader.version(1);
+  return {
+    name: reader.text('name', { min: 1, max: 200 }),
+    language: reader.oneOf('language', languages),
+    contacts: reader.array('contacts', readContact, MAX_CONTACTS),
+  };
+}
+
+const readContact = (value: CborValue, path: string): Contact =>
+  readMap(value, path, (reader) => ({
+    way: reader.oneOf('way', contactWays),
+    address: reader.text('address', { min: 1, max: 1400 }),
+  }));

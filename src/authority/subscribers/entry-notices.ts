@@ -1,0 +1,95 @@
+/**
+ * What subscribers hear of the register: each version of the TAA policy, and beginning, expected recovery and end of the incidents that
+ * concern them. One that began by itself is told by whatever caused it; its recovery and end are told here.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { EVERYBODY, type Entry } from '../../register/entry.js';
+import { taiNs } from '../../time/types.js';
+import { tell } from './outbox.js';
+import { refuse, type CommandRefusal } from '../refusals.js';
+import { bearsOnReportsSince } from './reports.js';
+import type { State } from '../state.js';
+import type { Turn } from '../apply-context.js';
+
+type Audience = readonly string[] | 'all';
+
+const concerned = ({ kind, subscribers }: Pick<Entry, 'kind' | 'subscribers'>): Audience =>
+  kind !== 'incident' ? [] : subscribers.includes(EVERYBODY) ? 'all' : subscribers;
+
+/**
+ * The subscribers of an incident whose cause is announced to all of them, so that all of them hear of its end. Before version 7 of the
+ * state machine such an incident named nobody.
+ */
+export const everybody = ({ version }: State): readonly string[] => (version < 7 ? [] : [EVERYBODY]);
+
+function without({ devices, outbox }: State, these: Audience, those: Audience): Audience {
+  if (those === 'all') return [];
+  if (those.length === 0) return these;
+  const named =
+    these === 'all'
+      ? [...[...devices.values()].map(({ device }) => device.subscriber), ...outbox.subscribers.keys()]
+      : these;
+  const left = new Set(those);
+  return named.filter((subscriber) => !left.has(subscriber));
+}
+
+/** Who has heard that an incident began must hear of its end. Why these subscribers cannot take the place of its own, or null. */
+export function faultOfNarrowing(entry: Entry, subscribers = entry.subscribers): CommandRefusal | null {
+  const [told, now] = [concerned(entry), concerned({ kind: entry.kind, subscribers })];
+  const dropped =
+    now === 'all' ? [] : told === 'all' ? [EVERYBODY] : told.filter((one) => !now.includes(one));
+  return dropped.length === 0
+    ? null
+    : refuse(
+        'ENTRY_NOT_ALLOWED',
+        `who was told of it must hear of its end; name ${dropped.join(', ')} again`,
+      );
+}
+
+const instantOrNone = (value: bigint | null) => (value === null ? undefined : taiNs(value));
+
+const sinceOf = ({ since }: Entry, turn: Turn) => taiNs(since ?? turn.time);
+
+/** @param before null: it is new */
+export function tellOfEntry(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  if (now.kind === 'taa-policy') tellOfPractice(turn, before, now, leaf);
+  else tellOfIncident(turn, before, now, leaf);
+}
+
+/** Its first document is the newest version; `since` is when that comes into force. */
+function tellOfPractice(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  const [was, is] = [before?.documents[0], now.documents[0]];
+  if (is === undefined || (was !== undefined && equalBytes(was, is))) return;
+  tell(turn, { kind: 'disclosureChanged', leaf, subscribers: 'all', facts: { from: sinceOf(now, turn) } });
+}
+
+function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  const told = before === null ? [] : concerned(before);
+  const incident = String(now.number);
+  const expected = instantOrNone(now.expected);
+  const since = sinceOf(now, turn);
+  correctReports(turn, before, now, leaf);
+  if (now.closed !== null) {
+    tell(turn, {
+      kind: 'incidentClosed',
+      leaf,
+      subscribers: told,
+      facts: { incident, since, until: turn.time },
+    });
+    return;
+  }
+  const added = without(turn.state, concerned(now), told);
+  tell(turn, { kind: 'incidentOpened', leaf, subscribers: added, facts: { incident, since, expected } });
+  if (now.expected !== before?.expected)
+    tell(turn, { kind: 'incidentChanged', leaf, subscribers: told, facts: { incident, expected } });
+}
+
+/** An incident can be dated back, be extended to other subscribers, or turn out to be a mistake after its month was reported. */
+function correctReports(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+  const isAsBefore = before?.since === now.since && before.subscribers === now.subscribers;
+  if (isAsBefore && now.outcome !== 'mistaken') return;
+  for (const entry of [before ?? now, now])
+    bearsOnReportsSince(turn, leaf, concerned(now), sinceOf(entry, turn));
+}

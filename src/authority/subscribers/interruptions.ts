@@ -1,0 +1,208 @@
+/**
+ * Interruptions of the service: for everybody, at a site, for a subscriber or for a device. They are ordered, announced before they
+ * begin unless it is an emergency, and begin and end by the time of the log. Whoever is concerned is stopped as by a stop order, so that
+ * the evidence about its time-stamps says so (src/verify/moment/restriction.ts).
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { TaiNs } from '../../time/types.js';
+import type { Member } from '../../verify/members/membership.js';
+import { voidForStop } from '../audits/apply.js';
+import { viewOf } from '../members/members.js';
+import type { Device } from '../model.js';
+import { tell } from './outbox.js';
+import { refuse, type CommandRefusal } from '../refusals.js';
+import { restricted, restrictionFields } from '../audits/standing.js';
+import { MAX_DEVICES, type DeviceState, type State } from '../state.js';
+import type { Turn } from '../apply-context.js';
+
+export const serviceScopes = ['all', 'site', 'subscriber', 'device'] as const;
+
+/** What is interrupted. `name` is empty for everything. */
+export interface ServiceScope {
+  readonly of: (typeof serviceScopes)[number];
+  readonly name: string;
+}
+
+export interface Interruption {
+  /** Of the order: its number for people. */
+  readonly leaf: LeafIndex;
+  readonly scope: ServiceScope;
+  readonly from: TaiNs;
+  /** When it ends by itself; null: when somebody orders it. */
+  readonly until: TaiNs | null;
+  /** The service ends for good. */
+  readonly isFinal: boolean;
+  readonly reason: string;
+  readonly hasBegun: boolean;
+}
+
+/** Of the same scope. More than one only follow each other. */
+const MAX_OF_SCOPE = 4;
+/** Follows from the other limits: nobody can use up what others need. */
+export const MAX_INTERRUPTIONS = MAX_OF_SCOPE * (2 * MAX_DEVICES + 256);
+
+const concerns = ({ of, name }: ServiceScope, { id, subscriber }: Device): boolean =>
+  of === 'all' || (of === 'subscriber' && name === subscriber) || (of === 'device' && name === id);
+
+/** The interruption in force at a site, whose nodes measure nobody then; undefined if there is none. */
+export const interruptionAt = ({ interruptions }: State, site: string): Interruption | undefined =>
+  interruptions.find(({ scope, hasBegun }) => hasBegun && scope.of === 'site' && scope.name === site);
+
+const interruptionOf = ({ interruptions }: State, device: Device): Interruption | undefined =>
+  interruptions.find(({ scope, hasBegun }) => hasBegun && concerns(scope, device));
+
+/** Whose devices it concerns: subscribers, or everybody. */
+export function subscribersIn({ devices }: State, { of, name }: ServiceScope): readonly string[] | 'all' {
+  if (of === 'subscriber') return [name];
+  if (of !== 'device') return 'all';
+  const owner = devices.get(name)?.device.subscriber;
+  return owner === undefined ? [] : [owner];
+}
+
+/** As notices say it: what is absent is not narrowed. */
+export const narrowed = ({ of, name }: ServiceScope): { readonly site?: string; readonly device?: string } =>
+  of === 'site' || of === 'device' ? { [of]: name } : {};
+
+/** Why nothing of this can be interrupted, or null. */
+export function faultOfScope(state: State, { of, name }: ServiceScope): CommandRefusal | null {
+  const unknown = (detail: string): CommandRefusal => refuse('SCOPE_NOT_ALLOWED', detail);
+  const same = state.interruptions.filter(({ scope }) => scope.of === of && scope.name === name);
+  // Those of devices that were deregistered stay until they are ended.
+  const isFull = state.interruptions.length >= MAX_INTERRUPTIONS;
+  if (isFull || same.length >= MAX_OF_SCOPE) return refuse('TOO_MANY_INTERRUPTIONS');
+  switch (of) {
+    case 'all':
+      return name === '' ? null : unknown('everything has no name');
+    case 'device':
+      return state.devices.has(name) ? null : unknown('no such device is registered');
+    case 'subscriber':
+      return Array.from(state.devices.values()).some(({ device }) => device.subscriber === name)
+        ? null
+        : unknown('the subscriber has no device');
+    case 'site':
+      return faultOfSite(state, name);
+  }
+}
+
+/** The others take over at a site that is interrupted. */
+function faultOfSite(state: State, name: string): CommandRefusal | null {
+  const measuring = viewOf(state.members).current.members.filter(({ kind }) => kind === 'full');
+  const isServed = ({ site }: Member): boolean =>
+    site !== name && !state.interruptions.some(({ scope }) => scope.of === 'site' && scope.name === site);
+  if (!measuring.some(({ site }) => site === name))
+    return refuse('SCOPE_NOT_ALLOWED', 'no node at this site measures');
+  return measuring.some(isServed)
+    ? null
+    : refuse('SCOPE_NOT_ALLOWED', 'no other site would measure: suspend the service for all');
+}
+
+/** Puts one on the list. It begins when it is due. */
+export function plan(state: State, ordered: Omit<Interruption, 'hasBegun'>): Interruption {
+  const planned = { ...ordered, hasBegun: false };
+  state.interruptions = [...state.interruptions, planned];
+  return planned;
+}
+
+export function withdraw(state: State, interruption: Interruption): void {
+  state.interruptions = state.interruptions.filter((each) => each !== interruption);
+}
+
+/** When the next one begins or ends; null if none will by itself. */
+export function nextInterruption({ interruptions }: State): TaiNs | null {
+  let next: TaiNs | null = null;
+  for (const { hasBegun, from, until } of interruptions) {
+    const at = hasBegun ? until : from;
+    if (at !== null && (next === null || at < next)) next = at;
+  }
+  return next;
+}
+
+/** Begins and ends what is due. Runs before the command of an entry. */
+export function followInterruptions(turn: Turn): void {
+  const { state, time } = turn;
+  const next = nextInterruption(state);
+  if (next === null || time < next) return;
+  for (const each of state.interruptions) {
+    if (!each.hasBegun && each.from <= time) begin(turn, each);
+  }
+  for (const each of state.interruptions) {
+    if (!each.hasBegun || each.until === null || each.until > time) continue;
+    const leaf = end(turn, each);
+    if (state.version < 7) continue;
+    const facts = { ...narrowed(each.scope), from: time };
+    tell(turn, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, each.scope), facts });
+  }
+}
+
+/** Puts one in force: those concerned are stopped, and what was measured and is not certified is void. */
+export function begin(turn: Turn, planned: Interruption): void {
+  const { state } = turn;
+  const interruption = { ...planned, hasBegun: true };
+  state.interruptions = [...state.interruptions.filter((each) => each !== planned), interruption];
+  turn.record('interruption', { service: planned.leaf, change: 'began' });
+  const stopped = new Set<string>();
+  for (const entry of inOrder(state)) {
+    if (entry.device.stop !== null || !concerns(interruption.scope, entry.device)) continue;
+    stop(turn, entry, interruption);
+    stopped.add(entry.device.id);
+  }
+  if (stopped.size > 0) voidForStop(turn, stopped);
+  if (interruption.scope.of === 'site') turn.events.push({ kind: 'membershipChanged' });
+}
+
+/** Ends one. A device that another one concerns as well stays stopped. @returns the record */
+export function end(turn: Turn, interruption: Interruption): LeafIndex {
+  const { state } = turn;
+  withdraw(state, interruption);
+  const leaf = turn.record('interruption', { service: interruption.leaf, change: 'ended' });
+  for (const entry of inOrder(state)) {
+    const { device } = entry;
+    if (device.stop?.service !== interruption.leaf) continue;
+    const other = interruptionOf(state, device);
+    if (other === undefined) release(turn, entry);
+    else entry.device = { ...device, stop: { ...device.stop, service: other.leaf } };
+  }
+  if (interruption.scope.of === 'site') turn.events.push({ kind: 'membershipChanged' });
+  return leaf;
+}
+
+/** A restored state has them in another order. */
+const inOrder = ({ devices }: State): readonly DeviceState[] =>
+  [...devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
+
+/** A device that is registered while its service is interrupted begins stopped. */
+export function stopIfInterrupted(turn: Turn, entry: DeviceState): void {
+  const interruption = interruptionOf(turn.state, entry.device);
+  if (interruption !== undefined) stop(turn, entry, interruption);
+}
+
+function stop(turn: Turn, entry: DeviceState, { leaf: service, reason }: Interruption): void {
+  const { device } = entry;
+  const leaf = turn.record('stopOrder', {
+    device: device.id,
+    reason,
+    service,
+    ...restrictionFields(turn.state, device),
+  });
+  entry.device = {
+    ...restricted(turn.state, device),
+    stop: { leaf, reason, acknowledgedLeaf: null, service },
+  };
+  turn.events.push({ kind: 'stopOrdered', device: entry.device });
+}
+
+function release(turn: Turn, entry: DeviceState): void {
+  const { device } = entry;
+  if (device.stop === null) return;
+  const { leaf: order, reason, service } = device.stop;
+  turn.record('stopRelease', {
+    device: device.id,
+    reason,
+    service,
+    order,
+    ...restrictionFields(turn.state, device),
+  });
+  entry.device = { ...restricted(turn.state, device), stop: null };
+  turn.events.push({ kind: 'stopReleased', device: entry.device, order });
+}

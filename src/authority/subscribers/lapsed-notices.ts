@@ -1,0 +1,29 @@
+/** Notices that are not owed any more and have not reached a contact: that is an outcome too, and no node has to say it. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { compareKeys } from '../../base/cbor.js';
+import type { Notice } from './outbox.js';
+import { MAX_NOTICES_SENT } from '../commands/node-commands.js';
+import type { Turn } from '../apply-context.js';
+
+/** Of each contact the newest one, which stands for those before it. @param ended in the order of their leaves */
+export function recordLapsed(turn: Turn, ended: readonly Notice[]): void {
+  if (ended.length === 0) return;
+  const { subscribers } = turn.state.outbox;
+  const toAll = ended.findLast((notice) => notice.subscribers === null)?.leaf;
+  const newest = new Map<string, LeafIndex>();
+  if (toAll !== undefined) for (const name of subscribers.keys()) newest.set(name, toAll);
+  for (const { leaf, subscribers: named } of ended)
+    for (const name of named ?? []) newest.set(name, Math.max(leaf, toAll ?? 0));
+  // A restored state has them in another order.
+  const results = [...newest]
+    .sort(([a], [b]) => compareKeys(a, b))
+    .flatMap(([subscriber, notice]) => {
+      const { details = null, contacts = [] } = subscribers.get(subscriber) ?? {};
+      return contacts.flatMap((settled, contact) =>
+        settled > notice ? [] : [{ subscriber, details, contact, notice, outcome: 'lapsed', reply: '' }],
+      );
+    });
+  for (let first = 0; first < results.length; first += MAX_NOTICES_SENT)
+    turn.record('noticesSent', { results: results.slice(first, first + MAX_NOTICES_SENT) });
+}

@@ -1,0 +1,92 @@
+/**
+ * Which detached bodies hold the name and contacts of which subscriber, so that an order can erase those of earlier times. No other body
+ * can be erased: the others are evidence.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { hexOf } from '../../base/bytes.js';
+import type { CborObject } from '../../base/cbor.js';
+import { asBytes, type CborReader } from '../../base/cbor-reader.js';
+import { refuse, type CommandRefusal } from '../refusals.js';
+
+/** Four for each subscriber that there can be. */
+export const MAX_NAMES = 16_384;
+/** Erased ones by which a node that was away recognises what it has to erase. The oldest are forgotten first. */
+const MAX_ERASED = 4_096;
+
+export interface KeptNames {
+  /** SHA-256(salt ‖ body). */
+  readonly hash: Uint8Array;
+  readonly subscriber: string;
+}
+
+/** The record of an erasure, and its entry in the consensus log. */
+export interface Erasure {
+  readonly leaf: LeafIndex;
+  readonly index: number;
+}
+
+export interface NamesState {
+  /** By hash, hexadecimal, oldest first. */
+  readonly kept: Map<string, KeptNames>;
+  readonly erased: Map<string, Uint8Array>;
+  /** The newest one. */
+  erasure: Erasure | null;
+}
+
+export const bornNames = (): NamesState => ({ kept: new Map(), erased: new Map(), erasure: null });
+
+export const noRoomForNames = ({ kept }: NamesState, hash: Uint8Array): CommandRefusal | null =>
+  kept.size < MAX_NAMES || kept.has(hexOf(hash))
+    ? null
+    : refuse(
+        'TOO_MANY_SUBSCRIBERS',
+        'too many earlier contacts are kept; taactl subscriber erase makes room',
+      );
+
+/** Call it where the body is kept, after `noRoomForNames`. */
+export function keepNames({ kept, erased }: NamesState, names: KeptNames): void {
+  erased.delete(hexOf(names.hash));
+  kept.set(hexOf(names.hash), names);
+}
+
+export function eraseNames(names: NamesState, hashes: readonly Uint8Array[], erasure: Erasure): void {
+  const { kept, erased } = names;
+  for (const hash of hashes) {
+    kept.delete(hexOf(hash));
+    erased.set(hexOf(hash), hash);
+  }
+  for (const oldest of erased.keys()) if (erased.size > MAX_ERASED) erased.delete(oldest);
+  names.erasure = erasure;
+}
+
+// ---- in an image of the state --------------------------------------------------------------------------------------
+
+/** Absent while there were none. */
+export const namesBody = ({ kept, erased, erasure }: NamesState): CborObject | undefined =>
+  kept.size === 0 && erasure === null
+    ? undefined
+    : {
+        kept: [...kept.values()].map((one) => ({ ...one })),
+        erased: [...erased.values()],
+        erasure: erasure === null ? undefined : { ...erasure },
+      };
+
+/** @throws CborError */
+export function readNames(reader: CborReader): NamesState {
+  const kept = reader.maps(
+    'kept',
+    (one) => ({ hash: one.bytes('hash', { length: 32 }), subscriber: one.text('subscriber') }),
+    MAX_NAMES,
+  );
+  const erased = reader.array('erased', (value, path) => asBytes(value, { length: 32 }, path), MAX_ERASED);
+  const erasure = reader.optionalMap('erasure', (one) => ({
+    leaf: one.uint('leaf'),
+    index: one.uint('index'),
+  }));
+  return {
+    kept: new Map(kept.map((one) => [hexOf(one.hash), one])),
+    erased: new Map(erased.map((hash) => [hexOf(hash), hash])),
+    erasure: erasure ?? null,
+  };
+}

@@ -1,0 +1,147 @@
+/**
+ * What subscribers are told. A notice says in plain values what happened; the sentences are made when it is sent, in the language of
+ * whoever gets it (src/notices). All values stand in the log, so that none of them names a person or a client.
+ */
+
+import type { TaiNs } from '../../time/types.js';
+import type { AuditPolicy } from '../model.js';
+
+/** What a suspension, an interruption or an end is about: all that is absent is not narrowed. */
+export interface NoticeScope {
+  readonly site?: string | undefined;
+  readonly device?: string | undefined;
+}
+
+/** Certificates in doubt: those of a device, those that a node issued, or all. An absent end of the period is open. */
+interface DoubtFacts {
+  readonly doubt: number;
+  readonly cause: string;
+  readonly device?: string | undefined;
+  readonly node?: string | undefined;
+  readonly since?: TaiNs | undefined;
+  readonly until?: TaiNs | undefined;
+}
+
+/** Each kind, with what it says beyond the record that it is about. */
+export interface NoticeFacts {
+  /** Terms of audits changed: for one device, or for all that have no exceptions of their own. Only what changed. */
+  readonly termsChanged: {
+    readonly device?: string | undefined;
+    readonly was: Partial<AuditPolicy>;
+    readonly now: Partial<AuditPolicy>;
+  };
+  readonly deviceStopped: { readonly device: string };
+  readonly deviceReleased: { readonly device: string };
+  /** Its first failed audit. */
+  readonly deviceFailing: { readonly device: string; readonly since: TaiNs };
+  /** Once a day while it goes on: how many audits failed since it began. */
+  readonly deviceStillFailing: {
+    readonly device: string;
+    readonly since: TaiNs;
+    readonly failures: number;
+  };
+  readonly deviceRecovered: {
+    readonly device: string;
+    readonly since: TaiNs;
+    readonly until: TaiNs;
+    readonly failures: number;
+  };
+  /** A clock of the TAA left its stated accuracy, so that its node measures nothing. */
+  readonly clockOut: { readonly node: string; readonly site: string; readonly since: TaiNs };
+  readonly clockBack: {
+    readonly node: string;
+    readonly site: string;
+    readonly since: TaiNs;
+    readonly until: TaiNs;
+  };
+  /** When somebody expects an interruption to end, or a clock to serve again. */
+  readonly recoveryExpected: NoticeScope & { readonly until: TaiNs };
+  /** Announced before it begins. */
+  readonly interruptionPlanned: NoticeScope & { readonly from: TaiNs; readonly until: TaiNs };
+  /** What the TAA discloses, such as its practice statement, changes. */
+  readonly disclosureChanged: { readonly from: TaiNs };
+  readonly serviceSuspended: NoticeScope & {
+    readonly from: TaiNs;
+    /** When it is expected to go on. */
+    readonly until?: TaiNs | undefined;
+    readonly emergency: boolean;
+  };
+  readonly serviceResumed: NoticeScope & { readonly from: TaiNs };
+  readonly serviceTerminated: NoticeScope & { readonly from: TaiNs };
+  readonly incidentOpened: {
+    readonly incident: string;
+    readonly since: TaiNs;
+    readonly expected?: TaiNs | undefined;
+  };
+  /** Another time of recovery is expected. */
+  readonly incidentChanged: { readonly incident: string; readonly expected?: TaiNs | undefined };
+  readonly incidentClosed: { readonly incident: string; readonly since: TaiNs; readonly until: TaiNs };
+  /** The report of a month, YYYY-MM, and its number. `correction` counts those that replace an earlier one, from 1. */
+  readonly reportMade: {
+    readonly month: string;
+    readonly number: number;
+    readonly correction?: number | undefined;
+  };
+  /** A key of the subscriber's device, or of a node of the TAA, may be in somebody else's hands. */
+  readonly keyCompromised: {
+    readonly device?: string | undefined;
+    readonly node?: string | undefined;
+    /** Present if it is not the key with which the device connects. */
+    readonly key?: 'unitKey' | undefined;
+    readonly since?: TaiNs | undefined;
+  };
+  readonly keySuspended: { readonly device: string };
+  readonly keyRestored: { readonly device: string };
+  readonly doubtRaised: DoubtFacts;
+  /** With the period that applies from now on. */
+  readonly doubtCorrected: DoubtFacts;
+  readonly doubtWithdrawn: DoubtFacts;
+  /** The cluster was recovered. The records of this period are lost, and all devices are held. */
+  readonly recordsLost: {
+    readonly incident?: string | undefined;
+    readonly since: TaiNs;
+    readonly until: TaiNs;
+  };
+  /** How many of the subscriber's devices were released from that hold; a single one is named. */
+  readonly holdReleased: { readonly device?: string | undefined; readonly released: number };
+}
+
+export type NoticeKind = keyof NoticeFacts;
+
+const sinceVersion7 = [
+  'keySuspended',
+  'keyRestored',
+  'doubtRaised',
+  'doubtCorrected',
+  'doubtWithdrawn',
+  'recordsLost',
+  'holdReleased',
+] as const;
+
+/** Orders name them, so that a later version of the state machine adds at most to the end. */
+export const noticeKinds = [
+  'termsChanged',
+  'deviceStopped',
+  'deviceReleased',
+  'deviceFailing',
+  'deviceStillFailing',
+  'deviceRecovered',
+  'clockOut',
+  'clockBack',
+  'recoveryExpected',
+  'interruptionPlanned',
+  'disclosureChanged',
+  'serviceSuspended',
+  'serviceResumed',
+  'serviceTerminated',
+  'incidentOpened',
+  'incidentChanged',
+  'incidentClosed',
+  'reportMade',
+  'keyCompromised',
+  ...sinceVersion7,
+] as const satisfies readonly NoticeKind[];
+
+/** The first version of the state machine that records notices of this kind. */
+export const versionOfNotice = (kind: NoticeKind): number =>
+  sinceVersion7.some((later) => later === kind) ? 7 : 6;

@@ -1,0 +1,73 @@
+/** The outbox in an image of the state. */
+
+import { taiNs } from '../../time/types.js';
+import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
+import { asBytes, asText, asUint, type CborReader } from '../../base/cbor-reader.js';
+import { asMap, readMapOf } from '../image-reading.js';
+import { emptyOutbox, owe, type Notice, type Outbox } from './outbox.js';
+import type { SubscriberState } from './subscribers.js';
+import type { Trouble } from './alerts.js';
+
+/** Thousands of notices may wait while a subscriber cannot be reached, and images are frequent. Notices never change. */
+const encoded = new WeakMap<Notice, EncodedCbor>();
+
+function noticeBody(notice: Notice): EncodedCbor {
+  const known = encoded.get(notice);
+  if (known !== undefined) return known;
+  const { leaf, subscribers, until } = notice;
+  const body = encodeOnce({ leaf, subscribers: subscribers ?? undefined, until });
+  encoded.set(notice, body);
+  return body;
+}
+
+/** Absent while it is empty. */
+export function outboxBody({ notices, subscribers, texts, troubles }: Outbox): CborObject | undefined {
+  if (notices.length + subscribers.size + texts.size + troubles.size === 0) return undefined;
+  return {
+    notices: notices.map(noticeBody),
+    subscribers: new Map([...subscribers].map(([name, state]) => [name, { ...state }])),
+    texts,
+    troubles: new Map([...troubles].map(([key, trouble]) => [key, { ...trouble }])),
+  };
+}
+
+export function readOutbox(reader: CborReader): Outbox {
+  const outbox = {
+    ...emptyOutbox(),
+    subscribers: readMapOf(reader, 'subscribers', readSubscriber),
+    texts: new Map(
+      [...asMap(reader.value('texts'), 'texts')].map(([key, hash]) => [
+        key,
+        asBytes(hash, { length: 32 }, key),
+      ]),
+    ),
+    troubles: readMapOf(reader, 'troubles', readTrouble),
+  };
+  for (const notice of reader.maps('notices', readNotice)) owe(outbox, notice);
+  return outbox;
+}
+
+const readNotice = (reader: CborReader): Notice => ({
+  leaf: reader.uint('leaf'),
+  subscribers: reader.optionalArray('subscribers', (value, path) => asText(value, {}, path)) ?? null,
+  until: taiNs(reader.int64('until')),
+});
+
+const readSubscriber = (reader: CborReader): SubscriberState => ({
+  details: reader.value('details') === null ? null : reader.bytes('details', { length: 32 }),
+  contacts: reader.array('contacts', (value, path) => asUint(value, Number.MAX_SAFE_INTEGER, path)),
+  acknowledged: reader.uint('acknowledged'),
+});
+
+const readTrouble = (reader: CborReader): Trouble => ({
+  of: reader.oneOf('of', ['device', 'clock']),
+  id: reader.text('id'),
+  since: taiNs(reader.int64('since')),
+  leaf: reader.uint('leaf'),
+  failures: reader.uint('failures'),
+  told: reader.value('told') === null ? null : reader.uint('told'),
+  next: taiNs(reader.int64('next')),
+  well: reader.value('well') === null ? null : taiNs(reader.int64('well')),
+  isOver: reader.bool('isOver'),
+  ends: reader.uint('ends'),
+});

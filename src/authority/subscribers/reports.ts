@@ -1,0 +1,212 @@
+/**
+ * The monthly reports on record (src/report). Nodes derive them from the log and say only which bytes they found. Apply gives each
+ * report its number, so that no month ever has two reports of one number, whoever makes them and whoever leads.
+ */
+
+import type { LeafIndex } from '../../audit/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { beginningOf, formatMonth, monthAt, type Month } from '../../time/month.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { currentMembership, knownMember } from '../members/members.js';
+import { tell } from './outbox.js';
+import { MAX_DOCUMENTS } from '../entries/register-state.js';
+import { nameDocument } from '../entries/register.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import type { State } from '../state.js';
+import type { Testimony } from '../commands/node-commands.js';
+import type { Turn } from '../apply-context.js';
+
+type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+
+/** So many months back reports are still made and corrected. Older ones stay on record as they are. */
+export const MONTHS_OPEN = 24;
+
+/** Reports leave so many places for documents to people: unlike those, a report without its file can be derived again. */
+const FOR_PEOPLE = 16_384;
+
+/** The newest report of one subscriber on one month. */
+export interface ReportOnRecord {
+  readonly subscriber: string;
+  readonly month: Month;
+  /** 1, and one more for each correction. */
+  readonly number: number;
+  readonly leaf: LeafIndex;
+  /** SHA-256 of its bytes. */
+  readonly hash: Uint8Array;
+  /** Hash of what it says. */
+  readonly says: Uint8Array;
+  /** It was derived from so many leaves. */
+  readonly size: number;
+  readonly node: string;
+  /** Cluster time of the record. */
+  readonly recorded: TaiNs;
+  /** The record that a node of another site derived the same bytes; null until then. */
+  readonly confirmed: LeafIndex | null;
+  /** When a node said that it derived other bytes; null if none did. */
+  readonly disputed: TaiNs | null;
+}
+
+/** Something on record that a report on this month, made before, does not say. */
+export interface LaterFact {
+  /** Empty: it concerns everybody. */
+  readonly subscriber: string;
+  readonly month: Month;
+  readonly leaf: LeafIndex;
+  readonly recorded: TaiNs;
+}
+
+export interface ReportsState {
+  /** By `reportKey`. */
+  readonly made: Map<string, ReportOnRecord>;
+  readonly later: Map<string, LaterFact>;
+}
+
+export const bornReports = (): ReportsState => ({ made: new Map(), later: new Map() });
+
+export const reportKey = ({
+  subscriber,
+  month,
+}: {
+  readonly subscriber: string;
+  readonly month: Month;
+}): string => `${formatMonth(month)}/${subscriber}`;
+
+/** The month of cluster time. TAI − UTC is not known to apply, and makes no difference that matters here. */
+const monthOfTai = (time: TaiNs): Month => monthAt(time / NS_PER_S);
+
+/** Seconds that TAI is ahead of UTC at most: a month ends so much later in TAI. */
+const MOST_AHEAD = 60n;
+
+const isOver = (month: Month, time: TaiNs): boolean => time / NS_PER_S > beginningOf(month + 1) + MOST_AHEAD;
+
+export const isOpen = (month: Month, time: TaiNs): boolean => month >= monthOfTai(time) - MONTHS_OPEN;
+
+// ---- made ----------------------------------------------------------------------------------------------------------
+
+export function applyReport(turn: Turn, command: Of<'report'>): CommandOutcome {
+  const { state, time } = turn;
+  const { subscriber, month, number, hash, says, size, document } = command;
+  if (!isOver(month, time) || !isOpen(month, time)) return refuse('REPORT_NOT_DUE');
+  if (!isSubscriber(state, subscriber)) return refuse('SUBSCRIBER_UNKNOWN');
+  const before = state.reports.made.get(reportKey(command));
+  if (before !== undefined && !mayFollow(before, turn, says)) return refuse('REPORT_MADE');
+  if (number !== (before?.number ?? 0) + 1) return refuse('REPORT_MADE');
+  if (size > turn.nextLeaf || size <= (before?.leaf ?? 0)) return refuse('REPORT_OUTDATED');
+  const leaf = turn.record('report', {
+    ...{ subscriber, month: formatMonth(month), number, hash, says, size, document },
+    replaces: before?.leaf,
+  });
+  // Where nobody else could derive it, this record is all that there will be.
+  const confirmed = othersThan(turn, turn.node).length === 0 ? leaf : null;
+  const report: ReportOnRecord = {
+    ...{ subscriber, month, number, leaf, hash, says, size, node: turn.node, recorded: time },
+    confirmed,
+    disputed: null,
+  };
+  state.reports.made.set(reportKey(command), report);
+  if (state.register.documents.size < MAX_DOCUMENTS - FOR_PEOPLE)
+    nameDocument(turn, { hash: document, leaf });
+  forgetOld(state.reports, time);
+  if (confirmed !== null) tellOf(turn, report, leaf);
+  return accept(leaf);
+}
+
+/** A correction says something else. A report that is only disputed is made again, but not by its maker. */
+const mayFollow = (before: ReportOnRecord, { node }: Turn, says: Uint8Array): boolean =>
+  before.confirmed !== null
+    ? !equalBytes(before.says, says)
+    : before.disputed !== null && before.node !== node;
+
+export function isSubscriber({ devices }: State, subscriber: string): boolean {
+  for (const { device } of devices.values()) if (device.subscriber === subscriber) return true;
+  return false;
+}
+
+// ---- confirmed -----------------------------------------------------------------------------------------------------
+
+/** A node says which bytes it derived itself. Apply compares them. */
+export function applyReportDerived(turn: Turn, command: Of<'reportDerived'>): CommandOutcome {
+  const { made } = turn.state.reports;
+  const { subscriber, month, number, hash } = command;
+  const report = made.get(reportKey(command));
+  if (report?.number !== number) return refuse('REPORT_UNKNOWN');
+  if (report.confirmed !== null) return accept(report.confirmed);
+  if (!othersThan(turn, report.node).includes(turn.node)) return refuse('REPORT_SAME_SITE');
+  const name = { subscriber, month: formatMonth(month), number, report: report.leaf };
+  if (equalBytes(hash, report.hash)) {
+    const confirmed = turn.record('reportConfirmed', { ...name, hash });
+    made.set(reportKey(command), { ...report, confirmed });
+    tellOf(turn, report, confirmed);
+    return accept(confirmed);
+  }
+  if (report.disputed !== null) return accept(null);
+  const leaf = turn.record('reportDisputed', { ...name, hash });
+  made.set(reportKey(command), { ...report, disputed: turn.time });
+  return accept(leaf);
+}
+
+/** Nodes that can confirm what this one derived: at other sites, or other ones if all stand at one site. */
+export function confirmersOf(
+  members: readonly { readonly id: string; readonly site: string }[],
+  maker: { readonly id: string; readonly site: string },
+): readonly string[] {
+  const elsewhere = members.filter(({ site }) => site !== maker.site);
+  return (elsewhere.length > 0 ? elsewhere : members.filter(({ id }) => id !== maker.id)).map(({ id }) => id);
+}
+
+function othersThan({ state }: Turn, maker: string): readonly string[] {
+  const site = knownMember(state, maker)?.site ?? '';
+  return confirmersOf(currentMembership(state.members).members, { id: maker, site });
+}
+
+function tellOf(turn: Turn, { subscriber, month, number }: ReportOnRecord, leaf: LeafIndex): void {
+  const facts = { month: formatMonth(month), number, correction: number > 1 ? number - 1 : undefined };
+  tell(turn, { kind: 'reportMade', leaf, subscribers: [subscriber], facts });
+}
+
+// ---- corrected -----------------------------------------------------------------------------------------------------
+
+/**
+ * Something was recorded that bears on what happened from then on, or until `to`. Months that are reported already will get a
+ * correction, if the report then says something else.
+ * @param from, to POSIX seconds
+ * @param subscriber empty: everybody
+ */
+export function bearsOnReports(
+  { state, time }: Turn,
+  leaf: LeafIndex,
+  about: { readonly subscriber: string; readonly from: bigint; readonly to: bigint },
+): void {
+  if (state.version < 6) return;
+  const present = monthOfTai(time);
+  const last = Math.min(monthAt(about.to), present);
+  for (let month = Math.max(monthAt(about.from), present - MONTHS_OPEN); month <= last; month++) {
+    const fact = { subscriber: about.subscriber, month, leaf, recorded: time };
+    state.reports.later.set(reportKey(fact), fact);
+  }
+}
+
+/**
+ * A concern was recorded late, or changed afterwards: the reports on the months from `since` to the present may have to be corrected.
+ * Reports show concerns from version 7 of the state machine on.
+ * @param since TAI ns
+ */
+export function bearsOnReportsSince(
+  turn: Turn,
+  leaf: LeafIndex,
+  subscribers: readonly string[] | 'all',
+  since: bigint,
+): void {
+  // Cluster time is zero until a clock has served. No month is reported by then, and the state cannot name one of 1970.
+  if (turn.state.version < 7 || turn.time === 0n) return;
+  // The last seconds of a month in UTC already belong to the next one in TAI.
+  const [from, to] = [since / NS_PER_S - MOST_AHEAD, turn.time / NS_PER_S];
+  const oldest = beginningOf(monthOfTai(turn.time) - MONTHS_OPEN);
+  for (const subscriber of subscribers === 'all' ? [''] : subscribers)
+    bearsOnReports(turn, leaf, { subscriber, from: from > oldest ? from : oldest, to });
+}
+
+function forgetOld({ made, later }: ReportsState, time: TaiNs): void {
+  for (const map of [made, later])
+    for (const [key, { month }] of map) if (!isOpen(month, time)) map.delete(key);
+}

@@ -1,0 +1,56 @@
+/**
+ * Parses the lines of a chrony configuration that say how chronyd may move the host's clock: how fast it slews it, which slews the
+ * monotonic clock as well, with which time is measured here; and what it does at a leap second. Total: other lines are skipped.
+ */
+
+import { tuning } from '../profile.js';
+
+/** chrony's own default, 83,333.333 ppm: far beyond any rate error that a useful bound could allow for. */
+export const DEFAULT_MAX_SLEW_PPM = 83_333.333;
+
+export const leapSecondModes = ['system', 'step', 'slew', 'ignore'] as const;
+export type LeapSecondMode = (typeof leapSecondModes)[number];
+
+/** As chronyd reads a number: up to the first character that belongs to none, so that "500ppm" is 500. */
+const leadingNumber = (text: string): number =>
+  Number(/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?/i.exec(text)?.[0] ?? NaN);
+
+/** In the order of the lines, which matters: the last `maxslewrate` counts, and included files are read in place. */
+export type ChronyLine =
+  | { readonly kind: 'maxslewrate'; readonly ppm: number }
+  | { readonly kind: 'leapsecmode'; readonly mode: LeapSecondMode }
+  /** A path, or a pattern of several. */
+  | { readonly kind: 'include'; readonly pattern: string }
+  /** Folders whose `*.conf` files are read. Those of a `sourcedir` name servers and nothing else. */
+  | { readonly kind: 'confdir'; readonly folders: readonly string[] };
+
+function parseLine(line: string): readonly ChronyLine[] {
+  const [directive = '', ...values] = line.trim().split(/\s+/);
+  const [value = ''] = values;
+  switch (directive.toLowerCase()) {
+    case 'maxslewrate': {
+      const ppm = leadingNumber(value);
+      return ppm >= 0 ? [{ kind: 'maxslewrate', ppm }] : [];
+    }
+    case 'leapsecmode': {
+      const mode = leapSecondModes.find((known) => known === value.toLowerCase());
+      return mode === undefined ? [] : [{ kind: 'leapsecmode', mode }];
+    }
+    case 'include':
+      return [{ kind: 'include', pattern: value }];
+    case 'confdir':
+      return [{ kind: 'confdir', folders: values }];
+    default:
+      return [];
+  }
+}
+
+export const parseChronyConf = (text: string): readonly ChronyLine[] => text.split('\n').flatMap(parseLine);
+
+/**
+ * The fastest slew rate, in parts per million, that an assumed rate error covers. The rate may have been measured at one
+ * extreme of the slew and may be at the other one now, hence the half. The oscillator's own wander is subtracted first.
+ */
+export function slewThatFits(rhoFloorPpb: number): number {
+  return Math.max(0, (rhoFloorPpb - Number(tuning.rhoWanderPpb)) / 2) / 1000;
+}

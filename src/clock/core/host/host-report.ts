@@ -1,0 +1,154 @@
+/**
+ * Converts a report of the host's chronyd about the host's clock into a sample of TAI − mono. chronyd is trusted like an NTP
+ * server: half its root delay plus its root dispersion is the error that it states. For the time since its last update the
+ * profile's rate error is added, because chronyd assumes a much better oscillator than this clock does.
+ *
+ * The role depends on the sources that chronyd follows: a `reference` if the configuration names the selected one, and all that are
+ * combined with it, as UTC(NICT), otherwise a `monitor` (a GNSS receiver without common-view data to NICT gives another timescale).
+ */
+
+import { taiFromPosixNs, type LeapTable } from '../../../time/leap-table.js';
+import { monoNs, type MonoNs } from '../../../time/types.js';
+import { scaleUp } from '../bound.js';
+import { shortAddress, type ChronydSource, type ChronydTracking } from '../packets/chronyd-packets.js';
+import type { SourceRole } from '../events.js';
+import { ABSURD_S, judgeStanding, nsNear, standingTests, updateAge, type HostView } from './host-standing.js';
+import { refidText } from '../packets/ntp-packet.js';
+import { tuning, type ClockProfile } from '../profile.js';
+import type { Sample } from '../sample.js';
+
+/** The result of one query to chronyd. */
+export interface HostReport {
+  /** Monotonic instants before the request was sent and after the answer had arrived. */
+  readonly m1: MonoNs;
+  readonly m4: MonoNs;
+  readonly tracking: ChronydTracking;
+  /** The source that chronyd has selected; null if it has none. */
+  readonly selected: ChronydSource | null;
+  /** Sources that it combines with the selected one. */
+  readonly combined: readonly ChronydSource[];
+  /** Host's wall clock − monotonic clock, nanoseconds: known to lie in [lo, hi]. */
+  readonly wallMinusMono: { readonly lo: bigint; readonly hi: bigint };
+}
+
+/** All tests, in the order in which the first failure is named. */
+export const hostTests = [
+  'hostInWindow',
+  ...standingTests,
+  'hostStratumAllowed',
+  'hostDistanceSane',
+  'hostErrorStated',
+  'hostDistanceSmall',
+  'hostAwayFromLeap',
+] as const;
+
+export type HostTest = (typeof hostTests)[number];
+export type HostVerdict = Readonly<Record<HostTest, boolean>>;
+
+export type HostJudgement =
+  | {
+      readonly kind: 'accepted';
+      readonly verdict: HostVerdict;
+      readonly sample: Sample;
+      readonly role: SourceRole;
+      /** What chronyd follows, for people: an address, or the letters of a reference clock. */
+      readonly follows: string;
+    }
+  | { readonly kind: 'rejected'; readonly verdict: HostVerdict; readonly failed: HostTest };
+
+export interface HostLimits {
+  readonly profile: ClockProfile;
+  /** Addresses and refids that chronyd must have selected to be a reference. */
+  readonly references: readonly string[];
+  readonly table: LeapTable;
+  readonly nearLeap: (posixNs: bigint) => boolean;
+}
+
+/** Before its first update a restarted chronyd reports 1 s of delay and 1 s of dispersion (as in ClockBound). */
+const RESTART_DEFAULT_S = 1;
+/**
+ * Root delay of a reference clock whose configuration states no `delay`. Its own error, such as that of its cable, is in no other
+ * number of the report. Slightly above the 1 ns of chrony's manual, for the resolution of its numbers.
+ */
+const NO_DELAY_STATED_S = 1.01e-9;
+
+/** Converts seconds to nanoseconds, rounded away from zero and widened by the resolution of chrony's 25-bit coefficient. */
+function nsUp(seconds: number): bigint {
+  if (!Number.isFinite(seconds)) return 1n << 62n;
+  const ns = Math.ceil(Math.abs(seconds) * 1e9 * (1 + 2 ** -23));
+  return ns > 2 ** 62 ? 1n << 62n : BigInt(ns);
+}
+
+const nameOf = (source: ChronydSource | null): string | null => source?.refid ?? source?.address ?? null;
+
+/** What chronyd follows, and whether all of it is UTC(NICT). Of the combined sources the first that is not is named. */
+function followedBy(
+  { selected, combined, tracking }: HostReport,
+  references: readonly string[],
+): { readonly follows: string; readonly role: SourceRole } {
+  const known = references.map(shortAddress);
+  const follows = nameOf(selected) ?? tracking.address ?? refidText(tracking.refid);
+  if (!known.includes(follows)) return { follows, role: 'monitor' };
+  const other = combined
+    .map((source) => nameOf(source) ?? 'another source')
+    .find((name) => !known.includes(name));
+  return other === undefined
+    ? { follows, role: 'reference' }
+    : { follows: `${follows} combined with ${other}`, role: 'monitor' };
+}
+
+export function judgeHostReport(report: HostReport, limits: HostLimits): HostJudgement {
+  const { m1, m4, tracking, selected, wallMinusMono } = report;
+  const { profile } = limits;
+  const wallNs = m4 + (wallMinusMono.lo + wallMinusMono.hi) / 2n;
+  const view: HostView = { tracking, selected, wallNs };
+  const { follows, role } = followedBy(report, limits.references);
+  const admitted = nsUp(tracking.rootDelay / 2) + nsUp(tracking.rootDispersion);
+  const verdict: HostVerdict = {
+    hostInWindow: m4 >= m1 && m4 - m1 <= profile.windowNs,
+    ...judgeStanding(view),
+    hostErrorStated: selected?.mode !== 'referenceClock' || tracking.rootDelay > NO_DELAY_STATED_S,
+    // A server in local mode has the stratum that says so.
+    hostStratumAllowed: role === 'monitor' || selected === null || selected.stratum <= profile.maxStratum,
+    hostDistanceSane:
+      tracking.rootDelay >= 0 &&
+      tracking.rootDispersion >= 0 &&
+      Math.abs(tracking.correction) < ABSURD_S &&
+      !(tracking.rootDelay === RESTART_DEFAULT_S && tracking.rootDispersion === RESTART_DEFAULT_S),
+    hostDistanceSmall: admitted <= profile.maxRootDistanceNs,
+    hostAwayFromLeap: !limits.nearLeap(wallNs),
+  };
+  const failed = hostTests.find((name) => !verdict[name]);
+  if (failed !== undefined) return { kind: 'rejected', verdict, failed };
+  return {
+    kind: 'accepted',
+    verdict,
+    sample: sampleOf(report, admitted + scaleUp(updateAge(view), profile.rhoFloorPpb), limits.table),
+    role,
+    follows,
+  };
+}
+
+function sampleOf(report: HostReport, admitted: bigint, table: LeapTable): Sample {
+  const { m1, m4, tracking, wallMinusMono } = report;
+  const correction = nsNear(tracking.correction);
+  const rounding = nsUp(tracking.correction) - (correction < 0n ? -correction : correction) + 2n;
+  // chronyd's path to its own reference may be asymmetric by up to half of this: unknown but constant, as in any exchange.
+  const delay = nsUp(tracking.rootDelay);
+  const error = admitted + tuning.minSampleErrorNs + rounding;
+  const middle = (wallMinusMono.lo + wallMinusMono.hi) / 2n + correction;
+  const labels = taiFromPosixNs(m4 + middle, table) - (m4 + middle);
+  return {
+    m1,
+    m4,
+    mid: monoNs((m1 + m4) / 2n),
+    lo: wallMinusMono.lo + correction + labels - error,
+    hi: wallMinusMono.hi + correction + labels + error,
+    theta: middle + labels,
+    // The delay of the query itself does not matter: chronyd reports about the host's clock, and does not read ours.
+    delay,
+    error: error - delay / 2n,
+    leapIndicator: tracking.leap,
+    stratum: tracking.stratum,
+  };
+}

@@ -1,0 +1,147 @@
+/**
+ * Turns the leap-second list, the servers' leap indicators and operators' entries into the votes about a midnight that
+ * `src/time/leap-votes.ts` counts.
+ *
+ * A leap second may come at the end of any UTC month (ITU-R TF.460-6); June and December are only preferred.
+ */
+
+import type { IndicatorVote, LeapChange, ListVote, OperatorVote } from '../../../time/leap-votes.js';
+import { NTP_TO_POSIX_S, withLeap, type LeapTable } from '../../../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../../../time/types.js';
+import { civilFromDays, nextMonthPosix } from '../../../time/utc-label.js';
+import { tuning } from '../profile.js';
+
+export { nextMonthPosix, nextPossibleLeap } from '../../../time/utc-label.js';
+
+const DAY_S = 86_400n;
+
+/** What an operator has put on record about one midnight. */
+export interface OperatorLeap {
+  /** The 00:00:00 UTC that follows the possible leap second, POSIX seconds; the first of a month. */
+  readonly midnightPosix: bigint;
+  readonly change: LeapChange;
+}
+
+/** The list that the cluster has approved, and operators' entries. */
+export interface LeapKnowledge {
+  readonly list: LeapTable;
+  readonly entries: readonly OperatorLeap[];
+}
+
+/**
+ * Adds earlier entries about other midnights. An entry can be replaced but not removed, so a missing one only means that the
+ * log has not been replayed that far yet.
+ */
+export function withEarlier(
+  { list, entries }: LeapKnowledge,
+  earlier: readonly OperatorLeap[],
+): LeapKnowledge {
+  const stand = earlier.filter(({ midnightPosix }) => operatorVote(entries, midnightPosix) === 'silent');
+  return { list, entries: [...stand, ...entries] };
+}
+
+export function listVote(list: LeapTable, midnightPosix: bigint): ListVote {
+  const at = list.entries.findIndex(({ posixSeconds }) => posixSeconds === midnightPosix);
+  const [entry, before] = [list.entries[at], list.entries[at - 1]];
+  if (entry !== undefined && before !== undefined) {
+    return entry.taiMinusUtc > before.taiMinusUtc ? 'insert' : 'remove';
+  }
+  return midnightPosix > list.expiresPosix ? 'expired' : 'none';
+}
+
+export function operatorVote(entries: readonly OperatorLeap[], midnightPosix: bigint): OperatorVote {
+  const entry = entries.find((candidate) => candidate.midnightPosix === midnightPosix);
+  if (entry === undefined) return 'silent';
+  return entry.change === 0 ? 'none' : entry.change === 1 ? 'insert' : 'remove';
+}
+
+/** @param announced leap indicators of the sources that may vote, as last heard before that midnight */
+export function indicatorVote(announced: readonly number[]): IndicatorVote {
+  const [insert, remove] = [announced.includes(1), announced.includes(2)];
+  if (insert && remove) return 'divided';
+  return insert ? 'insert' : remove ? 'remove' : 'silent';
+}
+
+/**
+ * The table that labels are made with: the list, and operators' entries for midnights that the list does not cover. An entry
+ * that the list contradicts is left out; the contradiction is a doubt, so that nothing is issued.
+ */
+export function effectiveTable({ list, entries }: LeapKnowledge): LeapTable {
+  let table = list;
+  const sorted = [...entries].sort((a, b) => (a.midnightPosix < b.midnightPosix ? -1 : 1));
+  for (const { midnightPosix, change } of sorted) {
+    const last = table.entries.at(-1) ?? table.entries[0];
+    if (change === 0 || listVote(list, midnightPosix) !== 'expired') continue;
+    if (midnightPosix <= last.posixSeconds) continue;
+    table = withLeap(table, midnightPosix, last.taiMinusUtc + change, midnightPosix, list.source);
+  }
+  return table;
+}
+
+/** Whether a POSIX instant lies within the guard of a leap second of the table: NTP cannot name those instants. */
+export function nearLeap(table: LeapTable, posixNs: bigint): boolean {
+  return table.entries.slice(1).some((entry) => {
+    const distance = posixNs - entry.posixSeconds * NS_PER_S;
+    return distance >= -tuning.leapGuardNs - NS_PER_S && distance <= tuning.leapGuardNs;
+  });
+}
+
+/** The leap second of the table within whose guard an instant lies, or null. */
+export function inLeapGuard(table: LeapTable, tai: TaiNs): TaiNs | null {
+  const entry = table.entries.slice(1).find(({ sinceTai }) => {
+    const distance = tai - sinceTai;
+    return distance >= -tuning.leapGuardNs - NS_PER_S && distance <= tuning.leapGuardNs;
+  });
+  return entry?.sinceTai ?? null;
+}
+
+/** Whether a leap second of the table may be being smeared: from a day before it to a day after. */
+export function inSmearWindow(table: LeapTable, tai: TaiNs): boolean {
+  return table.entries.slice(1).some(({ sinceTai }) => {
+    const distance = tai - sinceTai;
+    return distance >= -tuning.smearWindowNs && distance <= tuning.smearWindowNs;
+  });
+}
+
+/** The leap second of the table that has passed within the last day, or null. */
+export function leapLately(table: LeapTable, tai: TaiNs): TaiNs | null {
+  const passed = table.entries
+    .slice(1)
+    .find(({ sinceTai }) => tai >= sinceTai && tai - sinceTai <= tuning.smearWindowNs);
+  return passed?.sinceTai ?? null;
+}
+
+/** Whether a leap second that is in no table may be being smeared: from a day before the end of any month to a day after. */
+export function nearMonthEnd(posixNs: bigint): boolean {
+  const monthEndAfter = (ns: bigint): bigint => nextMonthPosix(ns / NS_PER_S);
+  return monthEndAfter(posixNs - tuning.smearWindowNs) !== monthEndAfter(posixNs + tuning.smearWindowNs);
+}
+
+/**
+ * A reference that smears pulls the measured rate along with it, slowly enough to stay within the bound for hours. It is
+ * recognised because the oscillator seems to change by 11.6 ppm on exactly that day. Three standard errors are subtracted,
+ * because a false alarm would quarantine the clock until an operator releases it.
+ */
+export const isSmearRate = (beforePpb: number, nowPpb: number, skewPpb: number): boolean =>
+  Math.abs(nowPpb - beforePpb) - 3 * skewPpb > tuning.smearRatePpb;
+
+/**
+ * Whether a rate is certain enough to compare a later one with it. A line through the first few samples is off by tens of ppm.
+ */
+export const isFirmRate = (skewPpb: number): boolean => 3 * skewPpb <= tuning.smearRatePpb;
+
+/** `2027-07-01` for the midnight that begins it. */
+export function midnightLabel(midnightPosix: bigint): string {
+  const { year, month, day } = civilFromDays(Number(midnightPosix / DAY_S));
+  return [
+    year.toString().padStart(4, '0'),
+    month.toString().padStart(2, '0'),
+    day.toString().padStart(2, '0'),
+  ].join('-');
+}
+
+/** Whether an instant is the 00:00:00 UTC of the first of a month, before which a leap second is possible. */
+export const isFirstOfMonth = (posixSeconds: bigint): boolean =>
+  posixSeconds > -NTP_TO_POSIX_S &&
+  posixSeconds % DAY_S === 0n &&
+  civilFromDays(Number(posixSeconds / DAY_S)).day === 1;

@@ -1,0 +1,52 @@
+/**
+ * The monitors' joint verdict on the reference, reported when it changes. A monitor that has fallen silent has no vote, because
+ * its last statement widens until it agrees with anything. A monitor that smears a leap second has none either.
+ */
+
+import type { MonoNs, ReferenceAnomaly } from '../../../time/types.js';
+import { verdictOf, type MonitorView } from './monitors.js';
+
+/** A change of the verdict, for a record. */
+export interface PanelFinding {
+  readonly verdict: ReferenceAnomaly;
+  readonly code: 'referenceCleared' | 'referenceSuspected' | 'referenceConfirmed';
+  readonly detail: string;
+}
+
+export class MonitorPanel {
+  #verdict: ReferenceAnomaly = 'none';
+
+  /** The last verdict. It stands until the monitors say otherwise or an operator releases the clock. */
+  get verdict(): ReferenceAnomaly {
+    return this.#verdict;
+  }
+
+  /** After an operator's release the next verdict is reported as new. */
+  forget(): void {
+    this.#verdict = 'none';
+  }
+
+  /** @param views of the monitors that may vote @returns null if the verdict has not changed */
+  judge(views: readonly MonitorView[], now: MonoNs): PanelFinding | null {
+    const latest = views.reduce((mono, view) => (view.says.mono > mono ? view.says.mono : mono), now);
+    const verdict = verdictOf(views, latest);
+    if (verdict === this.#verdict) return null;
+    this.#verdict = verdict;
+    const against = views
+      .filter((view) => view.disagreements > 0)
+      .map((view) => view.name)
+      .join(', ');
+    switch (verdict) {
+      case 'none':
+        return { verdict, code: 'referenceCleared', detail: 'the monitors agree with the reference again' };
+      case 'suspected':
+        return { verdict, code: 'referenceSuspected', detail: `the reference looks abnormal to: ${against}` };
+      case 'confirmed':
+        return {
+          verdict,
+          code: 'referenceConfirmed',
+          detail: `authenticated monitors agree against the reference: ${against}`,
+        };
+    }
+  }
+}

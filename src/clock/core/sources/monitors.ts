@@ -1,0 +1,74 @@
+/**
+ * Other time sources, whose only purpose is to detect anomalies of the reference (accreditation criterion (1) 2,
+ * docs/criteria.md). They never enter the estimate or the bound. Any monitor can raise a suspicion. It is confirmed only by
+ * several authenticated ones that agree with each other, and contradict this clock, for several rounds. The consequence is a
+ * stop, never a correction.
+ */
+
+import type { MonoNs, ReferenceAnomaly } from '../../../time/types.js';
+import { boundAt, boundFromSample, type Bound } from '../bound.js';
+import { tuning } from '../profile.js';
+import type { Sample } from '../sample.js';
+
+export interface MonitorView {
+  readonly name: string;
+  /** Who runs it; several monitors of one operator have one vote. */
+  readonly operator: string;
+  readonly authenticated: boolean;
+  /** Bound of TAI − mono from its last sample. */
+  readonly says: Bound;
+  /** Number of samples in a row that contradict this clock's bound. Samples that came while it had none are not counted. */
+  readonly disagreements: number;
+}
+
+const overlap = (a: { lo: bigint; hi: bigint }, b: { lo: bigint; hi: bigint }): boolean =>
+  a.lo <= b.hi && b.lo <= a.hi;
+
+/**
+ * A monitor's view after one more sample. `own` is null while this clock knows no time. Then nothing can be compared, and
+ * earlier findings stand: a clock that stopped because its reference lies must not withdraw that finding just because it has no
+ * time of its own.
+ */
+export function observe(
+  previous: MonitorView | undefined,
+  { name, operator }: { readonly name: string; readonly operator?: string },
+  authenticated: boolean,
+  sample: Sample,
+  own: Bound | null,
+  rhoColdPpb: bigint,
+): MonitorView {
+  const says = boundFromSample(sample, sample.m4, 0n, rhoColdPpb);
+  const at = own !== null && own.mono > says.mono ? own.mono : says.mono;
+  const before = previous?.disagreements ?? 0;
+  const disagreements = own === null ? before : overlap(boundAt(own, at), boundAt(says, at)) ? 0 : before + 1;
+  return { name, operator: operator ?? name, authenticated, says, disagreements };
+}
+
+/**
+ * Whether a smeared leap second explains the monitor's difference. Near a leap second that is no evidence against the
+ * reference.
+ */
+export function looksSmeared(view: MonitorView, own: Bound): boolean {
+  const at = own.mono > view.says.mono ? own.mono : view.says.mono;
+  const [said, known] = [boundAt(view.says, at), boundAt(own, at)];
+  const apart = said.lo > known.hi ? said.lo - known.hi : known.lo - said.hi;
+  return apart > 0n && apart <= tuning.smearMaxNs;
+}
+
+/** The monitors' joint verdict at `mono`, which is not before any of their samples. */
+export function verdictOf(views: readonly MonitorView[], mono: MonoNs): ReferenceAnomaly {
+  const against = views.filter((view) => view.disagreements > 0);
+  if (against.length === 0) return 'none';
+  const firm = against.filter(
+    (view) => view.authenticated && view.disagreements >= tuning.monitorRoundsToConfirm,
+  );
+  const ranges = firm.map((view) => ({ operator: view.operator, ...boundAt(view.says, mono) }));
+  const operators = (views: readonly { operator: string }[]): number =>
+    new Set(views.map(({ operator }) => operator)).size;
+  // The largest group whose intervals share a point. As in Marzullo's algorithm, it is enough to test every lower end.
+  const agreeing = Math.max(
+    0,
+    ...ranges.map((one) => operators(ranges.filter((other) => other.lo <= one.lo && one.lo <= other.hi))),
+  );
+  return agreeing >= tuning.monitorsToConfirm ? 'confirmed' : 'suspected';
+}

@@ -1,0 +1,81 @@
+/**
+ * Finds out what was wrong when a sample contradicted the bound: its server, or the host's oscillator, which may have jumped.
+ * The sample alone cannot tell, but the following ones can. If most other addresses contradict the accused one, its server was
+ * wrong, and it is not asked for a day. Otherwise it would disrupt the clock at each of its turns, until the clock is
+ * quarantined. If the oscillator jumped, the other addresses agree with the accused one.
+ *
+ * A majority may be wrong, too. Therefore the exclusion never lasts longer than a day, and each one is recorded.
+ */
+
+import { boundFromSample, intersectSample, type Bound } from '../bound.js';
+import type { Sample } from '../sample.js';
+
+/** This many other addresses must contradict the accused one. They also are the minimum that remains in use. */
+export const OTHERS_NEEDED = 2;
+
+interface Accused {
+  readonly source: string;
+  readonly address: string;
+  readonly said: Bound;
+}
+
+export interface Outlier {
+  readonly source: string;
+  readonly address: string;
+  /** The addresses that contradict it. */
+  readonly others: readonly string[];
+}
+
+export class OutlierWatch {
+  readonly #rhoPpb: bigint;
+  #accused: Accused | null = null;
+  readonly #against = new Set<string>();
+  readonly #agreeing = new Set<string>();
+
+  /** @param rhoPpb bound of the rate error of any oscillator */
+  constructor(rhoPpb: bigint) {
+    this.#rhoPpb = rhoPpb;
+  }
+
+  /** Too few other addresses have answered since one was accused. */
+  get lacksOthers(): boolean {
+    return this.#accused !== null && this.#against.size + this.#agreeing.size < OTHERS_NEEDED;
+  }
+
+  /** A sample of this address contradicted the bound. */
+  accuse(source: string, address: string, sample: Sample): void {
+    this.forget();
+    this.#accused = { source, address, said: boundFromSample(sample, sample.m4, 0n, this.#rhoPpb) };
+  }
+
+  /** Drops the accusation: earlier samples cannot be compared with later ones. */
+  forget(): void {
+    this.#accused = null;
+    this.#against.clear();
+    this.#agreeing.clear();
+  }
+
+  /**
+   * Takes every accepted sample.
+   *
+   * @param answering number of addresses that answer, including the accused one
+   * @returns the wrong address, once it is known to be wrong; otherwise null
+   */
+  heard(address: string, sample: Sample, answering: number): Outlier | null {
+    const accused = this.#accused;
+    if (accused === null) return null;
+    if (address === accused.address) {
+      this.forget();
+      return null;
+    }
+    const contradicts = intersectSample(accused.said, sample) === null;
+    (contradicts ? this.#against : this.#agreeing).add(address);
+    const others = [...this.#against];
+    // A majority of all addresses that answer, not only of those that have answered since. Two that are wrong in the same way
+    // may come first, and their time would then be served.
+    const isMost = 2 * others.length > Math.max(answering, others.length + this.#agreeing.size + 1);
+    if (others.length < OTHERS_NEEDED || !isMost) return null;
+    this.forget();
+    return { source: accused.source, address: accused.address, others };
+  }
+}

@@ -1,0 +1,295 @@
+/**
+ * The polling schedule of one source. Each source has its own interval and budget, and takes turns with its addresses. Nothing
+ * is sent here: `due` returns the address to ask.
+ */
+
+import {
+  afterKiss,
+  easedOff,
+  fullBudget,
+  hasToSpare,
+  isLow,
+  leftAlone,
+  mayAsk,
+  noBackOff,
+  refill,
+  spend,
+  waitFor,
+  withinPace,
+  type BackOff,
+  type Budget,
+} from '../budget.js';
+import type { SourceMemory } from '../memory.js';
+import type { ClockProfile } from '../profile.js';
+import type { Doubt } from '../tracker.js';
+
+/** Retry interval while the source has no address yet, so that its first request does not wait for a whole polling interval. */
+const NO_ADDRESS_NS = 100_000_000n;
+
+/** After this many responses without a RATE, the server is assumed to accept twice as many requests. */
+const ANSWERS_TO_EASE_OFF = 24;
+
+/** One of this many turns goes to a skipped address, to notice when it answers again. */
+const TURNS_TO_RETRY = 8;
+
+/** Most requests in a row about one doubtful sample. */
+const mostAgain = { late: 3, displaced: 1 } as const satisfies Record<Doubt['kind'], number>;
+
+export class SourcePolling {
+  readonly #profile: ClockProfile;
+  #budget: Budget;
+  #backOff: BackOff;
+  #addresses: readonly string[] = [];
+  #cursor = 0;
+  /** Addresses whose last request gave no sample, in the order of these requests. */
+  #silent: readonly string[] = [];
+  /** Turns since one of them was last asked although others answer. */
+  #turnsWithout = 0;
+  #nextMono: bigint;
+  /** When this run sent its last request; null if none. */
+  #askedMono: bigint | null = null;
+  #startingUp = false;
+  #wanted: number;
+  #canWait = true;
+  #exhausted = false;
+  /** The next request follows up a doubtful sample. */
+  #asksAgain = false;
+  /** Number of such requests in a row. */
+  #askedAgain = 0;
+  /** Responses since the last RATE, or since the back-off factor last changed. */
+  #quietAnswers = 0;
+
+  constructor(profile: ClockProfile, memory: SourceMemory | undefined, mono: bigint, wallNs: bigint) {
+    this.#profile = profile;
+    this.#wanted = profile.addressesNeeded;
+    // The memory written at this start states the present as the time of the last request, because one may be sent before it is
+    // written again.
+    this.#budget =
+      memory === undefined ? fullBudget(profile, wallNs) : refill(memory.budget, profile, wallNs);
+    this.#backOff = withinPace(memory?.backOff ?? noBackOff, profile);
+    this.#nextMono =
+      memory === undefined ? mono : mono + this.#restOfPause(wallNs - memory.budget.updatedWallNs);
+  }
+
+  /**
+   * Rest of the pause after the previous run's last request, `sinceNs` ago. A restart must not ask earlier than that run would
+   * have.
+   */
+  #restOfPause(sinceNs: bigint): bigint {
+    const pause = this.#startInterval(0n);
+    // If the wall clock was set back, the time of that request is unknown.
+    return sinceNs < 0n ? pause : sinceNs < pause ? pause - sinceNs : 0n;
+  }
+
+  get addresses(): readonly string[] {
+    return this.#addresses;
+  }
+
+  get budget(): Budget {
+    return this.#budget;
+  }
+
+  get backOff(): BackOff {
+    return this.#backOff;
+  }
+
+  /**
+   * True from the moment the budget runs out until the share for starts has been refilled. A start that takes hours spends each
+   * request as soon as the budget allows it; this must be reported once, not hundreds of times.
+   */
+  get exhausted(): boolean {
+    return this.#exhausted;
+  }
+
+  /** Monotonic instant at which `due` is to be called next. */
+  get nextMono(): bigint {
+    return this.#nextMono;
+  }
+
+  memory(): SourceMemory {
+    return { budget: this.#budget, backOff: this.#backOff };
+  }
+
+  setAddresses(addresses: readonly string[]): void {
+    this.#addresses = [...addresses];
+    this.#silent = this.#silent.filter((address) => addresses.includes(address));
+  }
+
+  kiss(code: string, address: string, mono: bigint, wallNs: bigint): void {
+    const { pollFactor } = this.#backOff;
+    this.#backOff = afterKiss(this.#backOff, code, address, this.#profile, wallNs);
+    if (code === 'RATE') this.#quietAnswers = 0;
+    // The next request was scheduled with the shorter interval.
+    const next = mono + this.#interval();
+    if (this.#backOff.pollFactor > pollFactor && next > this.#nextMono) this.#nextMono = next;
+  }
+
+  /** The server at this address gives a wrong time. */
+  leaveAlone(address: string, wallNs: bigint): void {
+    this.#backOff = leftAlone(this.#backOff, address, wallNs);
+  }
+
+  /** There was no usable response from this address. */
+  unanswered(address: string): void {
+    this.#silent = [...this.#silent.filter((other) => other !== address), address];
+  }
+
+  /** The server responded with a sample. */
+  answered(address: string): void {
+    this.#silent = this.#silent.filter((other) => other !== address);
+    this.#quietAnswers++;
+    if (this.#quietAnswers < ANSWERS_TO_EASE_OFF) return;
+    this.#quietAnswers = 0;
+    this.#backOff = easedOff(this.#backOff);
+  }
+
+  /**
+   * Polling interval of a synchronised clock, before jitter. It is a quarter longer while the share for starts is being
+   * refilled, so that the share is there when the clock has to start again; but not if the clock would lose its time by that.
+   */
+  #interval(): bigint {
+    const interval = this.#profile.pollNs * BigInt(this.#backOff.pollFactor);
+    return this.#canWait && isLow(this.#budget, this.#profile) ? (interval * 5n) / 4n : interval;
+  }
+
+  /**
+   * Polling interval at a start. It is short only if no server has demanded a lower rate. The profile states the interval for
+   * one server. Samples must come from several, which are asked in turn, so the interval of the source is shorter by their
+   * number.
+   */
+  #startInterval(wallNs: bigint): bigint {
+    if (this.#backOff.pollFactor > 1) return this.#interval();
+    const { startPollNs, addressesNeeded } = this.#profile;
+    const inTurn = this.#takingTurns(wallNs).length;
+    return startPollNs / BigInt(Math.max(1, Math.min(inTurn, addressesNeeded)));
+  }
+
+  /** A source without a sample for this long counts as silent: three intervals, but at least the time in the profile. */
+  staleAfter(): bigint {
+    const three = 3n * this.#interval();
+    return three > this.#profile.staleAfterNs ? three : this.#profile.staleAfterNs;
+  }
+
+  /**
+   * The address to ask now, or null. Returning one spends one request of the budget.
+   *
+   * @param random in [0, 1), for the jitter of the next interval
+   * @param wanted no address is skipped while fewer than this many answer
+   * @param canWait the clock keeps its time over the longer interval at which a low budget is refilled
+   */
+  due(
+    mono: bigint,
+    wallNs: bigint,
+    startingUp: boolean,
+    random: number,
+    wanted = startingUp ? this.#profile.addressesNeeded : 1,
+    canWait = true,
+  ): string | null {
+    this.#wanted = wanted;
+    this.#canWait = canWait;
+    if (startingUp && !this.#startingUp) this.#cutPauseShort(wallNs);
+    this.#startingUp = startingUp;
+    if (mono < this.#nextMono) return null;
+    if (this.#addresses.length === 0) {
+      this.#nextMono = mono + NO_ADDRESS_NS;
+      return null;
+    }
+    this.#askedAgain = this.#asksAgain ? this.#askedAgain + 1 : 0;
+    this.#asksAgain = false;
+    this.#budget = refill(this.#budget, this.#profile, wallNs);
+    const interval = startingUp ? this.#startInterval(wallNs) : this.#interval();
+    const jitter = (interval * BigInt(Math.round((random * 2 - 1) * this.#profile.jitterPermille))) / 1000n;
+    this.#nextMono = mono + interval + jitter;
+    const spent = spend(this.#budget);
+    if (spent === null) {
+      this.#exhausted = true;
+      return null;
+    }
+    // Only after the budget was checked: an address that is not asked must not lose its turn.
+    const address = this.#nextAddress(wallNs);
+    if (address === null) return null;
+    if (!isLow(spent, this.#profile)) this.#exhausted = false;
+    this.#budget = spent;
+    this.#askedMono = mono;
+    return address;
+  }
+
+  /** A clock that has just lost its time does not wait for the end of the normal interval. */
+  #cutPauseShort(wallNs: bigint): void {
+    if (this.#askedMono === null) return;
+    const next = this.#askedMono + this.#startInterval(wallNs);
+    if (next < this.#nextMono) this.#nextMono = next;
+  }
+
+  /**
+   * The last sample was doubtful: the next request is sent soon, if the budget has one to spare.
+   *
+   * @returns whether it is
+   */
+  askAgain(doubt: Doubt['kind'], mono: bigint, wallNs: bigint): boolean {
+    if (this.#askedAgain >= mostAgain[doubt] || this.#backOff.pollFactor > 1) return false;
+    this.#budget = refill(this.#budget, this.#profile, wallNs);
+    if (!hasToSpare(this.#budget, this.#profile)) return false;
+    const soon = mono + this.#profile.startPollNs;
+    if (soon < this.#nextMono) this.#nextMono = soon;
+    this.#asksAgain = true;
+    return true;
+  }
+
+  /**
+   * Time that this many requests take at a start, by the interval and budget of this source and if all are answered; null while
+   * there is no address to ask.
+   */
+  timeFor(questions: number, mono: bigint, wallNs: bigint): bigint | null {
+    if (!this.#addresses.some((address) => mayAsk(this.#backOff, address, wallNs))) return null;
+    if (questions <= 0) return 0n;
+    const first = this.#nextMono > mono ? this.#nextMono - mono : 0n;
+    const paced = first + BigInt(questions - 1) * this.#startInterval(wallNs);
+    const afforded = this.affordedIn(questions, wallNs);
+    return paced > afforded ? paced : afforded;
+  }
+
+  /** Time until the budget allows this many requests, whatever their interval. */
+  affordedIn(questions: number, wallNs: bigint): bigint {
+    return waitFor(refill(this.#budget, this.#profile, wallNs), this.#profile, questions);
+  }
+
+  /** Addresses that may be asked and answered their last request with a sample. */
+  answering(wallNs: bigint): readonly string[] {
+    return this.#askable(wallNs).filter((address) => !this.#silent.includes(address));
+  }
+
+  #askable(wallNs: bigint): readonly string[] {
+    return this.#addresses.filter((address) => mayAsk(this.#backOff, address, wallNs));
+  }
+
+  /**
+   * The addresses that take turns. Silent ones are skipped, unless fewer addresses answer than are wanted: a host without IPv6
+   * may have been given several IPv6 addresses in a row, and between two responses the bound would grow too wide to serve.
+   */
+  #takingTurns(wallNs: bigint): readonly string[] {
+    const answering = this.answering(wallNs);
+    return answering.length >= this.#wanted ? answering : this.#askable(wallNs);
+  }
+
+  #nextAddress(wallNs: bigint): string | null {
+    const askable = this.#askable(wallNs);
+    const inTurn = this.#takingTurns(wallNs);
+    const passedOver = this.#silent.find((address) => askable.includes(address) && !inTurn.includes(address));
+    if (passedOver !== undefined && ++this.#turnsWithout >= TURNS_TO_RETRY) {
+      this.#turnsWithout = 0;
+      return this.#inTurn([passedOver]);
+    }
+    return this.#inTurn(inTurn);
+  }
+
+  /** The next candidate in the order of the addresses. */
+  #inTurn(candidates: readonly string[]): string | null {
+    for (let tried = 0; tried < this.#addresses.length; tried++) {
+      const address = this.#addresses[this.#cursor % this.#addresses.length];
+      this.#cursor++;
+      if (address !== undefined && candidates.includes(address)) return address;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,133 @@
+/** All sources of one clock: which are due, how long a number of samples takes, which have answered lately. */
+
+import type { MonoNs } from '../../../time/types.js';
+import type { SourceMemory } from '../memory.js';
+import type { SourcePolling } from './polling.js';
+import { Source, type SourceConfig, type SourceStatus } from './source.js';
+
+export class SourceSet {
+  readonly #sources: ReadonlyMap<string, Source>;
+  /** State of a small random generator, good enough for jitter. */
+  #random: number;
+
+  constructor(
+    configs: readonly SourceConfig[],
+    memories: Readonly<Record<string, SourceMemory>>,
+    seed: number,
+    mono: MonoNs,
+    wallNs: bigint,
+  ) {
+    this.#random = seed >>> 0;
+    this.#sources = new Map(
+      configs.map((config) => [config.name, new Source(config, memories[config.name], mono, wallNs)]),
+    );
+  }
+
+  get(name: string): Source | undefined {
+    return this.#sources.get(name);
+  }
+
+  /** Earliest monotonic instant at which a source may be asked; null if there is none. */
+  nextPollMono(): bigint | null {
+    let next: bigint | null = null;
+    for (const { polling } of this.#sources.values()) {
+      if (next === null || polling.nextMono < next) next = polling.nextMono;
+    }
+    return next;
+  }
+
+  /**
+   * The requests that are due now. Each one that is returned is spent from its source's budget.
+   *
+   * @param startingUp references are polled at the interval of a start
+   * @param wanted number of addresses of the references that must answer before a silent one is skipped
+   * @param canWait the clock keeps its time over a longer polling interval of the references
+   */
+  due(
+    mono: MonoNs,
+    wallNs: bigint,
+    startingUp: boolean,
+    wanted: number,
+    canWait: boolean,
+  ): readonly { readonly source: Source; readonly address: string | null }[] {
+    return [...this.#sources.values()].map((source) => {
+      const steers = source.role === 'reference';
+      const address = source.polling.due(
+        mono,
+        wallNs,
+        steers && startingUp,
+        this.#draw(),
+        steers ? wanted : 1,
+        !steers || canWait,
+      );
+      if (address !== null) source.asked();
+      return { source, address };
+    });
+  }
+
+  /**
+   * Time until the references, which are asked in parallel, have given this many samples, if every request is answered; null if
+   * none can be asked.
+   */
+  timeFor(samples: number, mono: MonoNs, wallNs: bigint): bigint | null {
+    return this.#longest(samples, mono, wallNs, (polling, each) => polling.timeFor(each, mono, wallNs));
+  }
+
+  /** Like `timeFor`, as far as it depends on the polling budgets, which a restart does not refill. */
+  affordedIn(samples: number, mono: MonoNs, wallNs: bigint): bigint | null {
+    return this.#longest(samples, mono, wallNs, (polling, each) => polling.affordedIn(each, wallNs));
+  }
+
+  #longest(
+    samples: number,
+    mono: MonoNs,
+    wallNs: bigint,
+    timeOf: (polling: SourcePolling, each: number) => bigint | null,
+  ): bigint | null {
+    const references = [...this.#sources.values()].filter(({ role }) => role === 'reference');
+    const askable = references.filter(({ polling }) => polling.timeFor(0, mono, wallNs) !== null);
+    const each = Math.ceil(samples / Math.max(1, askable.length));
+    const times = askable.flatMap(({ polling }) => timeOf(polling, each) ?? []);
+    return times.length === 0 ? null : times.reduce((a, b) => (a > b ? a : b));
+  }
+
+  /** Number of different addresses of the references that answer. */
+  answeringReferences(wallNs: bigint): number {
+    const references = [...this.#sources.values()].filter(({ role }) => role === 'reference');
+    return new Set(references.flatMap(({ polling }) => polling.answering(wallNs))).size;
+  }
+
+  /**
+   * Number of different addresses of all references; null while a reference has no address yet, or if there is no reference.
+   */
+  referenceAddresses(): number | null {
+    const references = [...this.#sources.values()].filter(({ role }) => role === 'reference');
+    const addresses = references.map(({ polling }) => polling.addresses);
+    if (references.length === 0 || addresses.some(({ length }) => length === 0)) return null;
+    return new Set(addresses.flat()).size;
+  }
+
+  /** After an operator's release, earlier samples of monitors no longer count. */
+  forgetMonitors(): void {
+    for (const source of this.#sources.values()) source.monitor = undefined;
+  }
+
+  /** Sources from which a sample was accepted lately. */
+  heardLately(now: MonoNs): readonly Source[] {
+    return [...this.#sources.values()].filter((source) => source.heardLately(now));
+  }
+
+  memory(): Readonly<Record<string, SourceMemory>> {
+    return Object.fromEntries([...this.#sources].map(([name, { polling }]) => [name, polling.memory()]));
+  }
+
+  status(): readonly SourceStatus[] {
+    return [...this.#sources.values()].map((source) => source.status());
+  }
+
+  /** Numerical Recipes' linear congruential generator. */
+  #draw(): number {
+    this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) >>> 0;
+    return this.#random / 2 ** 32;
+  }
+}

@@ -1,0 +1,115 @@
+/** Makes doubts files for the gRPC services, from the last `doubtRoot` record and its detached body. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Authority } from '../../authority/api.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { LogDoor } from '../../rpc/backend.js';
+import type { DoubtSource } from '../../rpc/doubts.js';
+import { DOUBTS_VERSION, type KnownDoubts } from '../../verify/doubts/causes.js';
+import { doubtsFileOf } from '../../verify/doubts/file.js';
+import { decodeDoubtLists, DoubtTree } from '../../verify/doubts/lists.js';
+import { RpcError } from '../../wire/rpc-error.js';
+
+/** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
+const BODY_ATTEMPTS = 20;
+const BODY_RETRY_MS = 50;
+
+/**
+ * Each new root is a permanent record, so a node asks for one only this often, whatever callers do. Every change of a doubt records a root
+ * by itself: an older root lacks no doubt, it only gives the file an earlier date.
+ */
+const MAX_AGE_MS = 60_000;
+const STAFF_MAX_AGE_MS = 1_000;
+
+interface Outcome {
+  readonly status: string;
+}
+
+interface Node {
+  readonly authority: Pick<Authority, 'doubts' | 'device' | 'stateMachineVersion'>;
+  readonly testimony: { doubtRoot(done: (outcome: Outcome) => void): void };
+}
+
+export class ServedDoubts implements DoubtSource {
+  readonly #node: Node;
+  readonly #log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>;
+  /** Building the tree for thousands of devices takes tens of milliseconds, and most roots repeat the one before. */
+  #cached: { readonly lists: Uint8Array; readonly tree: DoubtTree } | null = null;
+  readonly #monotonicMs: () => number;
+  /** When this node last had a root recorded. */
+  #renewedMs = -Infinity;
+  /** Shared by all calls that arrive while it is under way. */
+  #renewal: Promise<void> | null = null;
+
+  constructor(
+    node: Node,
+    log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>,
+    monotonicMs = (): number => performance.now(),
+  ) {
+    this.#node = node;
+    this.#monotonicMs = monotonicMs;
+    this.#log = log;
+  }
+
+  known(): KnownDoubts | null {
+    const { authority } = this.#node;
+    return authority.stateMachineVersion() < DOUBTS_VERSION ? null : authority.doubts();
+  }
+
+  /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
+  get warnings(): readonly string[] {
+    return this.known()?.unknownUntil == null
+      ? []
+      : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.'];
+  }
+
+  async file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array> {
+    if (this.known() === null) return new Uint8Array(0);
+    const age = this.#monotonicMs() - this.#renewedMs;
+    const recent =
+      age < (isForStaff ? STAFF_MAX_AGE_MS : MAX_AGE_MS) ? await this.#fromLastRoot(device, signal) : null;
+    if (recent !== null) return recent;
+    await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = null)));
+    const file = await this.#fromLastRoot(device, signal);
+    if (file !== null) return file;
+    throw this.#node.authority.device(device) === undefined
+      ? new RpcError('NOT_FOUND', 'no such device is registered')
+      : new RpcError(
+          'NO_QUORUM',
+          'no list of doubts is on record for this device yet, and none could be recorded now',
+        );
+  }
+
+  /** Never rejects. Without a quorum the last root is served, and the file says how old it is. */
+  async #renew(): Promise<void> {
+    const { status } = await new Promise<Outcome>((resolve) => this.#node.testimony.doubtRoot(resolve));
+    if (status === 'accepted') this.#renewedMs = this.#monotonicMs();
+  }
+
+  /** Null if there is no root, or it has no list for the device. */
+  async #fromLastRoot(device: string, signal: AbortSignal): Promise<Uint8Array | null> {
+    const { lastRoot } = this.#node.authority.doubts();
+    if (lastRoot === null) return null;
+    const checkpoint = await this.#log.checkpoint(lastRoot.leaf + 1, signal);
+    const { leaf, path } = await this.#log.inclusionProof(lastRoot.leaf, checkpoint.size);
+    return doubtsFileOf(
+      checkpoint,
+      { leaf, index: lastRoot.leaf, path },
+      await this.#treeOf(lastRoot.lists),
+      device,
+    );
+  }
+
+  async #treeOf(lists: Uint8Array): Promise<DoubtTree> {
+    for (let attempt = 1; this.#cached === null || !equalBytes(this.#cached.lists, lists); attempt += 1) {
+      try {
+        const { bytes } = await this.#log.body(lists);
+        this.#cached = { lists, tree: new DoubtTree(decodeDoubtLists(bytes)) };
+      } catch (error) {
+        if (attempt >= BODY_ATTEMPTS || RpcError.from(error).reason !== 'NOT_FOUND') throw error;
+        await delay(BODY_RETRY_MS);
+      }
+    }
+    return this.#cached.tree;
+  }
+}

@@ -1,0 +1,262 @@
+/**
+ * The history of this node: a thread (./history-worker.ts) is handed each bundle of the log once it is full, and answers what people ask
+ * of the past. What is newer than the last full bundle goes along with the question, so that no answer depends on how old it is.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import type { Ledger } from '../../audit/ledger.js';
+import { encodeBundle, TILE_WIDTH } from '../../audit/tiles.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { ClockSum } from '../../history/clock-sums.js';
+import type { AuditAnswer, AuditQuestion } from '../../history/past-audits.js';
+import type { ClockQuestion } from '../../history/past-clocks.js';
+import type { RecordAnswer, RecordQuestion } from '../../history/past-records.js';
+import type { TrendQuestion, TrendStep } from '../../history/trend.js';
+import type { Notifier } from '../../node/environment.js';
+import { asked, type DataDirectory } from '../../store/index.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type {
+  FromHistory,
+  HistoryAnswer as Answer,
+  HistoryQuestion,
+  ToHistory,
+  Wanted,
+} from './history-messages.js';
+
+export interface NodeHistoryDeps {
+  readonly directory: string;
+  /** The tree of the node, which may be another one after it has begun anew. */
+  readonly ledger: () => Ledger;
+  readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
+  readonly onGrowth: (listener: () => void) => () => void;
+  readonly notifier: Notifier;
+}
+
+/** The newest bundles are still in memory. */
+const IN_MEMORY = 16 * TILE_WIDTH;
+/** So many leaves may go along with a question … */
+const MOST_WITH_QUESTION = IN_MEMORY;
+/** … and it waits so long for the others, unless there are too many of them. */
+const PATIENCE_MS = 3_000;
+const HOPELESS = 1 << 18;
+const LOOK_AGAIN_MS = 25;
+const RETRY_MS = 60_000;
+const MISSING_MS = 1_000;
+/** What has not become a file yet, of the whole log at most 65,535 leaves, and one answer. */
+const HEAP_MIB = 256;
+
+export class NodeHistory {
+  readonly #deps: NodeHistoryDeps;
+  readonly #stopListening: () => void;
+  #worker: Worker;
+  /** Null while a bundle is with the thread, and before it first said something. */
+  #wanted: Wanted | null = null;
+  /** The leaf up to which the thread had read when it last spoke. */
+  #read = 0;
+  /** What is kept in files was compared with the ledger. */
+  #isChecked = false;
+  /** Questions that are being put together: no bundle may overtake their leaves. */
+  #asking = 0;
+  #retry: NodeJS.Timeout | null = null;
+  #lastProblem = '';
+  #isClosed = false;
+  #lastId = 0;
+  readonly #waiting = new Map<
+    number,
+    { resolve: (answer: Answer) => void; reject: (error: Error) => void }
+  >();
+
+  constructor(deps: NodeHistoryDeps) {
+    this.#deps = deps;
+    this.#worker = this.#start();
+    this.#stopListening = deps.onGrowth(() => this.#feed());
+  }
+
+  /** @returns a ListAuditsResponse @throws RpcError */
+  audits(question: AuditQuestion): Promise<Uint8Array> {
+    return this.#ask((size) => ({ kind: 'audits', audits: question, size })) as Promise<Uint8Array>;
+  }
+
+  /** The same for this node itself. @throws RpcError */
+  rows(question: AuditQuestion): Promise<AuditAnswer> {
+    return this.#ask(() => ({ kind: 'rows', audits: question })) as Promise<AuditAnswer>;
+  }
+
+  /** @throws RpcError */
+  clocks(question: ClockQuestion): Promise<readonly ClockSum[]> {
+    return this.#ask(() => ({ kind: 'clocks', clocks: question })) as Promise<readonly ClockSum[]>;
+  }
+
+  /** @throws RpcError */
+  trend(question: TrendQuestion): Promise<readonly TrendStep[]> {
+    return this.#ask(() => ({ kind: 'trend', trend: question })) as Promise<readonly TrendStep[]>;
+  }
+
+  /** @param end of the log if it is null @throws RpcError */
+  async records(question: Omit<RecordQuestion, 'end'> & { readonly end: number | null }) {
+    let size = 0;
+    const answer = await this.#ask((now) => {
+      size = now;
+      return { kind: 'records', records: { ...question, end: Math.min(question.end ?? now, now) } };
+    });
+    return { ...(answer as RecordAnswer), size };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#stopListening();
+    if (this.#retry !== null) clearTimeout(this.#retry);
+    await this.#worker.terminate();
+  }
+
+  // ---- following the log -------------------------------------------------------------------------------------------
+
+  #start(): Worker {
+    const worker = new Worker(new URL('./history-worker.js', import.meta.url), {
+      workerData: this.#deps.directory,
+      name: 'taa-history',
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
+    });
+    worker.on('message', (message: FromHistory) => this.#receive(message));
+    worker.on('error', (error) => this.#failed(error.message));
+    worker.on('exit', () => this.#ended());
+    return worker;
+  }
+
+  #ended(): void {
+    this.#wanted = null;
+    for (const { reject } of this.#waiting.values()) reject(new Error('the thread of the history ended'));
+    this.#waiting.clear();
+    if (!this.#isClosed) this.#later(RETRY_MS, () => (this.#worker = this.#start()));
+  }
+
+  #receive(message: FromHistory): void {
+    if (message.kind === 'wants') {
+      this.#wanted = message;
+      this.#read = message.leaf;
+      if (message.problem === null) {
+        this.#lastProblem = '';
+        this.#feed();
+      } else {
+        this.#failed(message.problem);
+        this.#later(RETRY_MS, () => this.#feed());
+      }
+      return;
+    }
+    const waiting = this.#waiting.get(message.id);
+    this.#waiting.delete(message.id);
+    if (message.kind === 'answer') waiting?.resolve(message.answer);
+    else waiting?.reject(new Error(message.problem));
+  }
+
+  /** The node goes on without it. */
+  #failed(problem: string): void {
+    if (this.#isClosed || problem === this.#lastProblem) return;
+    this.#lastProblem = problem;
+    const message = `the history of past audits cannot be written: ${problem}; questions about them go to the other nodes. It is tried again every minute`;
+    this.#deps.notifier.notify({ severity: 'warning', code: 'HISTORY_FAILED', message });
+  }
+
+  #later(ms: number, work: () => void): void {
+    if (this.#retry !== null || this.#isClosed) return;
+    this.#retry = setTimeout(() => {
+      this.#retry = null;
+      work();
+    }, ms);
+  }
+
+  /** Hands over the wanted bundle once it is full. */
+  #feed(): void {
+    const wanted = this.#wanted;
+    if (wanted === null || this.#asking > 0 || this.#retry !== null || this.#isClosed) return;
+    const { size } = this.#deps.ledger();
+    const isDue = this.#isChecked ? wanted.leaf + TILE_WIDTH <= size : (wanted.kept?.leaf ?? 0) < size;
+    if (!isDue) return;
+    this.#wanted = null;
+    const work = this.#isChecked ? this.#handOver(wanted.leaf / TILE_WIDTH, size) : this.#check(wanted);
+    // Not there yet: this node is still fetching old records.
+    work.catch(() => {
+      this.#wanted = wanted;
+      this.#later(MISSING_MS, () => this.#feed());
+    });
+  }
+
+  /** A directory may have been put together from several. */
+  async #check(wanted: Wanted): Promise<void> {
+    const { kept } = wanted;
+    const isOfThisLog =
+      kept === null ||
+      equalBytes(kept.hash, await asked<Uint8Array>((done) => this.#deps.ledger().leafHash(kept.leaf, done)));
+    this.#isChecked = true;
+    if (isOfThisLog) this.#receive(wanted);
+    else this.#say({ kind: 'forget' });
+  }
+
+  async #handOver(index: number, size: number): Promise<void> {
+    const first = index * TILE_WIDTH;
+    const stored = size - first > IN_MEMORY;
+    const bytes = stored
+      ? await this.#deps.store.storedBundle(index)
+      : await this.#leaves(first, first + TILE_WIDTH);
+    if (bytes === null) throw new Error('it is not there yet');
+    // A copy: the memory that a database returns cannot be given away.
+    const own = stored ? new Uint8Array(bytes) : bytes;
+    this.#say({ kind: 'bundle', index, bytes: own, stored }, own);
+  }
+
+  async #leaves(start: number, end: number): Promise<Uint8Array> {
+    const read = (done: Parameters<Ledger['leaves']>[2]): void =>
+      this.#deps.ledger().leaves(start, end - start, done);
+    return encodeBundle(await asked<readonly Uint8Array[]>(read));
+  }
+
+  #say(message: ToHistory, given?: Uint8Array): void {
+    this.#worker.postMessage(message, given === undefined ? [] : [given.buffer as ArrayBuffer]);
+  }
+
+  // ---- questions ---------------------------------------------------------------------------------------------------
+
+  async #ask(question: (size: number) => HistoryQuestion): Promise<NonNullable<Answer>> {
+    const end = performance.now() + PATIENCE_MS;
+    for (;;) {
+      const { size } = this.#deps.ledger();
+      const left = size - this.#read;
+      const answer = this.#isChecked && left <= MOST_WITH_QUESTION ? await this.#attempt(question) : null;
+      if (answer !== null) return answer;
+      if (performance.now() > end || left > HOPELESS) throw this.#notReady(size);
+      await delay(LOOK_AGAIN_MS);
+    }
+  }
+
+  #notReady(size: number): RpcError {
+    const how = this.#lastProblem === '' ? '' : `, and cannot go on: ${this.#lastProblem}`;
+    return new RpcError(
+      'CATCHING_UP',
+      `this node is preparing its history of past audits: ${this.#read} of ${size} records are read${how}`,
+    );
+  }
+
+  /** Null: the thread is busy, or lacks something. */
+  async #attempt(question: (size: number) => HistoryQuestion): Promise<Answer> {
+    this.#asking += 1;
+    try {
+      // Where records come without a pause, so do bundles.
+      if (this.#wanted === null) await delay(LOOK_AGAIN_MS);
+      const { size } = this.#deps.ledger();
+      if (this.#wanted === null || size < this.#read) return null;
+      const from = this.#read;
+      const rest = await this.#leaves(from, size);
+      const id = (this.#lastId += 1);
+      return await new Promise<Answer>((resolve, reject) => {
+        this.#waiting.set(id, { resolve, reject });
+        this.#say({ kind: 'ask', id, question: question(size), rest, from }, rest);
+      });
+    } catch (error) {
+      throw RpcError.from(error);
+    } finally {
+      this.#asking -= 1;
+      this.#feed();
+    }
+  }
+}

@@ -1,0 +1,104 @@
+/** What a node says of itself and of the other members: the answer to AdminService.GetStatus. */
+
+import { SUPPORTED_VERSION } from '../../authority/state.js';
+import type { NodeCore } from '../../node/node.js';
+import { knownMembers } from '../../node/membership/reconciler.js';
+import type { RaftStatus } from '../../raft/driver-api.js';
+import type { StatusMessage } from '../../rpc/backend.js';
+import { criticalSites } from '../../verify/members/membership.js';
+import { clockStates } from '../../wire/common-mapping.js';
+
+const raftRoles = {
+  follower: 'RAFT_ROLE_FOLLOWER',
+  preCandidate: 'RAFT_ROLE_PRE_CANDIDATE',
+  candidate: 'RAFT_ROLE_CANDIDATE',
+  leader: 'RAFT_ROLE_LEADER',
+} as const;
+
+/** What the host knows beside the core. */
+type HostStatus = Pick<
+  StatusMessage,
+  'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings' | 'reportIssuer'
+>;
+
+export function nodeStatus(
+  core: NodeCore,
+  host: HostStatus,
+  administrationOf: (peer: string) => string | null,
+): StatusMessage {
+  const raft = core.raft.status();
+  const { genesis, node, version, environment } = core.options;
+  const view = core.authority.membership();
+  const head = core.ledger.head();
+  return {
+    ...host,
+    cluster: genesis.clusterId,
+    laboratory: genesis.lab,
+    node,
+    site: core.site,
+    version,
+    role: raftRoles[raft.role],
+    term: String(raft.term),
+    leader: raft.leader ?? '',
+    lastIndex: String(raft.lastIndex),
+    commitIndex: String(raft.commitIndex),
+    appliedIndex: String(raft.appliedIndex),
+    logSize: String(head.size),
+    root: head.root,
+    publishedSize: String(core.publication.publishedSize),
+    clusterTimeTaiNs: String(core.clusterTimeNow),
+    clockState: clockStates.proto(environment.clockReading().state),
+    membershipVersion: String(view.current.version),
+    membershipPending: view.pending,
+    membershipAttested: view.attested,
+    membershipAwaits: core.members.awaited ?? '',
+    membershipProblem: core.members.problem ?? '',
+    criticalSites: sitesToKeep(core),
+    preferredSite: view.preferredSite ?? '',
+    stateMachineVersion: core.authority.stateMachineVersion(),
+    supportsVersion: SUPPORTED_VERSION,
+    nodes: memberStatuses(core, raft, administrationOf),
+    sessions: String(core.sessionCount),
+  };
+}
+
+/** Sites whose loss now would stop the service. */
+export function sitesToKeep({ raft, authority }: Pick<NodeCore, 'raft' | 'authority'>): string[] {
+  const status = raft.status();
+  return criticalSites(authority.membership().current, (id) => isUp(status, id));
+}
+
+/** Only a leader knows who is down, or is not counted any more because its disk lost what it had acknowledged. */
+const isUp = (raft: RaftStatus, id: string): boolean =>
+  raft.role !== 'leader' ||
+  id === raft.id ||
+  raft.peers.some((peer) => peer.id === id && peer.recentlyActive && !peer.regressed);
+
+function memberStatuses(
+  core: NodeCore,
+  raft: RaftStatus,
+  administrationOf: (peer: string) => string | null,
+): StatusMessage['nodes'] {
+  const view = core.authority.membership();
+  return knownMembers(view).map(({ id, site, kind, address }) => {
+    const own = { match: raft.lastIndex, recentlyActive: true, standing: raft.standing, regressed: false };
+    const seen = id === raft.id ? own : raft.peers.find((peer) => peer.id === id);
+    const program = core.authority.programOf(id);
+    return {
+      node: id,
+      site,
+      kind,
+      address,
+      administration: administrationOf(id) ?? '',
+      inForce: view.current.members.some((member) => member.id === id),
+      matchIndex: String(seen?.match ?? 0),
+      recentlyActive: seen?.recentlyActive ?? false,
+      standing: seen?.standing ?? '',
+      suspect: seen?.regressed ?? false,
+      cosignedSize: String(core.publication.cosignedSize(id)),
+      incarnation: view.configuration?.incarnations.get(id) ?? new Uint8Array(0),
+      programVersion: program?.version ?? '',
+      supportsVersion: program?.supports ?? 0,
+    };
+  });
+}

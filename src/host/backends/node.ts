@@ -1,0 +1,321 @@
+/**
+ * The node as the gRPC services see it: the core's callbacks behind the doors that src/rpc declares.
+ */
+
+import type { ClockService, ClockStatus } from '../../clock/index.js';
+import type {
+  AdminDoor,
+  ClockMessage,
+  HistoryDoor,
+  LogDoor,
+  NodeDoors,
+  StatusMessage,
+} from '../../rpc/backend.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { LedgerError } from '../../audit/errors.js';
+import { asked } from '../../store/index.js';
+import type { LeapTable } from '../../time/leap-table.js';
+import { nodeId } from '../../raft/types.js';
+import { encodeMembershipSteps } from '../../verify/members/membership-chain.js';
+import { READ_PATIENCE, readWhenCurrent } from '../../node/proposing/linearizable-read.js';
+import type { NodeCore } from '../../node/node.js';
+import { suspicions } from '../../node/membership/participant-watch.js';
+import type { CommandResult } from '../../node/proposing/proposals.js';
+import { endWarnings, type CertificateEnd } from '../keys/certificate-expiry.js';
+import { clockStatus } from '../timekeeping/status.js';
+import type { Delivery } from '../delivery/index.js';
+import { lastResultsOf } from '../metrics/device-counts.js';
+import type { DiskWatch } from '../monitors/disk-space.js';
+import { Holdings } from './subscriber-index.js';
+import { LabAppends } from './lab-appends.js';
+import { ServedDoubts } from './doubts.js';
+import { noticesOf } from './notices.js';
+import { nodeStatus } from './node-status.js';
+import type { PeerWatch } from '../monitors/peers.js';
+import { ServedRegister } from './register.js';
+import type { ServingWatch } from '../monitors/replication.js';
+
+const SOURCES_REFRESH_MS = 1000;
+
+export interface ServedNodeOptions {
+  readonly genesisFile: Uint8Array;
+  readonly storageEngine: string;
+  readonly sourceName: string;
+  readonly reportIssuer: string | null;
+  /** The node's own leap-seconds.list as it is used now. */
+  readonly leapList: () => LeapTable;
+  readonly certificateEnds: () => readonly CertificateEnd[];
+  readonly disk: DiskWatch;
+  readonly peers: Pick<PeerWatch, 'warnings'>;
+  readonly administrationOf: (peer: string) => string | null;
+  /** What an operator should know of this node's clocks. */
+  readonly clocks: { readonly warnings: readonly string[] };
+  readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
+  readonly serving: Pick<ServingWatch, 'impairment'>;
+  readonly history: HistoryDoor;
+}
+
+export class ServedNode {
+  readonly doors: NodeDoors;
+  readonly #core: NodeCore;
+  readonly #clock: ClockService;
+  readonly #options: ServedNodeOptions;
+  readonly #register: ServedRegister;
+  readonly #doubts: ServedDoubts;
+  readonly #refresh: NodeJS.Timeout;
+  #status: ClockStatus | null = null;
+
+  constructor(core: NodeCore, clock: ClockService, options: ServedNodeOptions) {
+    this.#core = core;
+    this.#clock = clock;
+    this.#options = options;
+    this.#register = new ServedRegister(core);
+    this.#refresh = setInterval(() => this.#refreshSources(), SOURCES_REFRESH_MS);
+    this.#refreshSources();
+    const log = this.#log();
+    this.#doubts = new ServedDoubts(core, log);
+    this.doors = {
+      clockReading: () => clock.reading(),
+      certified: () => core.canCertify() && options.serving.impairment === null,
+      sessions: { open: (caller, send, end) => core.openSession(caller, send, end) },
+      log,
+      history: options.history,
+      holdings: new Holdings(log, options.history),
+      doubts: this.#doubts,
+      admin: this.#admin(),
+      register: this.#register,
+      lab: core.options.genesis.lab
+        ? new LabAppends((items, done) => core.testimony.labAppend(items, done))
+        : null,
+      admission: (caller, acts) => core.admission(caller, acts),
+      read: ({ identity, address }) => core.logRead({ identity, address }),
+      denied: (caller, identity, reason) => core.denied({ identity, reason, address: caller?.address }),
+    };
+  }
+
+  /** What the clock's worker said last, about a second ago; null before its first answer. */
+  get clockStatus(): ClockStatus | null {
+    return this.#status;
+  }
+
+  /** Those of the core, and what only a running node can find out about its network. */
+  impairments(): readonly string[] {
+    const { impairment } = this.#options.serving;
+    const reasons = this.#core.impairments();
+    return impairment === null ? reasons : [...new Set([...reasons, impairment.reason])].sort();
+  }
+
+  /** A sentence for each that has one. */
+  impairmentDetails(): readonly string[] {
+    const { impairment } = this.#options.serving;
+    return [...this.#core.impairmentDetails(), ...(impairment === null ? [] : [impairment.detail])];
+  }
+
+  close(): void {
+    clearInterval(this.#refresh);
+  }
+
+  #refreshSources(): void {
+    this.#clock.status().then(
+      (status) => {
+        this.#status = status;
+      },
+      // The worker stopped: the last view stays, its ages grow, and the clock's own state says what happened.
+      () => undefined,
+    );
+  }
+
+  #log(): LogDoor {
+    const core = this.#core;
+    return {
+      size: () => core.ledger.size,
+      checkpoint: (minSize, signal) =>
+        new Promise((resolve, reject) => {
+          const cancel = core.publication.whenPublished(minSize, (size, note) => {
+            const steps = core.authority.membershipSteps(size);
+            const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+            resolve({ size, note, members });
+          });
+          signal.addEventListener('abort', () => {
+            cancel();
+            reject(new RpcError('NOT_YET_PUBLISHED', `no published checkpoint covers ${minSize} leaves yet`));
+          });
+        }),
+      current: () => current(core),
+      entries: (start, count) => readLedger(core, (done) => core.ledger.leaves(start, count, done)),
+      inclusionProof: async (leaf, size) => {
+        const tree = size === 0 ? core.publication.publishedSize : size;
+        if (leaf >= tree)
+          throw new RpcError('NOT_YET_PUBLISHED', `no published checkpoint covers leaf ${leaf} yet`);
+        const [bytes, path] = await Promise.all([
+          readLedger<Uint8Array>(core, (done) => core.ledger.leaf(leaf, done)),
+          readLedger<readonly Uint8Array[]>(core, (done) => core.ledger.inclusionProof(leaf, tree, done)),
+        ]);
+        return { leaf: bytes, path, size: tree };
+      },
+      consistencyProof: (first, second) =>
+        readLedger(core, (done) => core.ledger.consistencyProof(first, second, done)),
+      tile: async (level, index) => {
+        try {
+          return await readLedger(core, (done) => core.ledger.tile(level, index, done));
+        } catch (error) {
+          if (!(error instanceof LedgerError) || error.code !== 'outOfRange') throw error;
+          throw new RpcError('BEYOND_LOG', `the log has no tile ${index} of level ${level} yet`);
+        }
+      },
+      body: async (hash) => {
+        const body = await asked<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
+          core.options.environment.storage.ledger.readBody(hash, done),
+        );
+        if (body === null && !core.catchUp.ledgerComplete) throw stillFetching();
+        if (body === null) throw new RpcError('NOT_FOUND', 'no detached body has this hash here');
+        return body;
+      },
+      receipt: (device, sequence) => {
+        const audit = core.authority.audit(device, sequence);
+        if (audit === undefined)
+          throw new RpcError(
+            'NOT_FOUND',
+            `audit ${sequence} of ${device} is none of the newest, which nodes remember; taactl cert get finds older ones in the log`,
+          );
+        // Decided: to say "not yet" would have the caller ask for ever.
+        if (audit.outcome !== null && audit.outcome.kind !== 'certified')
+          throw new RpcError(
+            'NOT_FOUND',
+            `audit ${sequence} of ${device} ended without a certificate: ${audit.outcome.kind}`,
+          );
+        return readLedger(core, (done) => core.receipts.of(audit, done));
+      },
+      onAppend: (listener) => core.onGrowth(listener),
+    };
+  }
+
+  #admin(): AdminDoor {
+    const core = this.#core;
+    return {
+      status: () => this.#nodeStatus(),
+      submit: async (command) => {
+        await this.#register.requireDocuments(command.statement);
+        return new Promise((resolve, reject) => {
+          core.submitSigned(command, (result) => {
+            if (result.status === 'accepted')
+              resolve({
+                leaf: result.leaf ?? 0,
+                raftIndex: result.raftIndex,
+                waiting: core.authority.waitingAfter(command.statement),
+              });
+            else reject(errorOf(result));
+          });
+        });
+      },
+      clients: (id) =>
+        core.authority
+          .devices()
+          .filter((device) => id === null || device.id === id)
+          .map((device) => ({
+            device,
+            policy: core.authority.policyFor(device),
+            connected: core.isConnected(device.id),
+            lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
+            lastResults: lastResultsOf(core.authority, device),
+            held: core.isHeld(device.id),
+            reportedStop: core.reportedStop(device.id),
+          })),
+      checkOrder: (order) => core.authority.checkOrder(order),
+      policy: () => core.authority.policy(),
+      people: () => core.authority.people(),
+      waitingOrders: () => core.authority.waitingOrders(),
+      ...noticesOf(core),
+      testMail: (to) => this.#options.notices.testMail(to),
+      interruptions: () => core.authority.interruptions(),
+      clock: () => this.#clockMessage(),
+      genesis: () => this.#options.genesisFile,
+      transferLeadership: (to) => this.#transferLeadership(to),
+    };
+  }
+
+  #clockMessage(): ClockMessage {
+    const { site, options, authority } = this.#core;
+    const { leapList, sourceName } = this.#options;
+    return clockStatus(
+      { clock: this.#clock, status: this.#status, leapList: leapList(), approvedLeap: authority.leap() },
+      { node: options.node, site, sourceName },
+    );
+  }
+
+  #transferLeadership(to: string | null): Promise<string | null> {
+    const { raft } = this.#core;
+    const { role, leader } = raft.status();
+    if (role !== 'leader') return Promise.reject(new RpcError('NOT_LEADER', undefined, { leader }));
+    return new Promise((resolve, reject) => {
+      raft.transferLeadership(to === null ? null : nodeId(to), (transferred) => {
+        if (transferred) resolve(raft.status().leader);
+        else reject(new RpcError('LEADERSHIP_NOT_TAKEN', `${to ?? 'nobody'} did not take over in time`));
+      });
+    });
+  }
+
+  #nodeStatus(): StatusMessage {
+    const { storageEngine, certificateEnds, disk, peers, clocks, notices } = this.#options;
+    return nodeStatus(
+      this.#core,
+      {
+        impairments: [...this.impairments()],
+        impairmentDetails: [...this.impairmentDetails()],
+        storageEngine,
+        reportIssuer: this.#options.reportIssuer ?? '',
+        warnings: [
+          ...suspicions(this.#core.raft.status()),
+          ...endWarnings(certificateEnds()),
+          ...disk.warnings,
+          ...peers.warnings,
+          ...clocks.warnings,
+          ...notices.warnings,
+          ...this.#register.warnings,
+          ...this.#doubts.warnings,
+        ],
+      },
+      this.#options.administrationOf,
+    );
+  }
+}
+
+const stillFetching = (): RpcError =>
+  new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
+
+/** Reads what a node that was left behind, or has joined, may not have yet: fetching it can take hours. */
+async function readLedger<T>(core: NodeCore, read: Parameters<typeof asked<T>>[0]): Promise<T> {
+  try {
+    return await asked(read);
+  } catch (error) {
+    const isMissing = error instanceof LedgerError && error.code === 'missing';
+    throw isMissing && !core.catchUp.ledgerComplete ? stillFetching() : error;
+  }
+}
+
+function current(core: NodeCore): Promise<void> {
+  const { mono, timers } = core.options.environment;
+  const raft = () => (core.impairments().includes('SHUTTING_DOWN') ? null : core.raft);
+  return new Promise((resolve, reject) => {
+    readWhenCurrent({ raft, timers, mono }, READ_PATIENCE, (status) => {
+      switch (status) {
+        case 'ready':
+          resolve();
+          return;
+        case 'overloaded':
+          reject(new RpcError('OVERLOADED'));
+          return;
+        case 'notLeader':
+        case 'unknown':
+          reject(new RpcError('NO_QUORUM', 'no leader confirmed in time how far the log goes'));
+      }
+    });
+  });
+}
+
+function errorOf(result: Exclude<CommandResult, { status: 'accepted' }>): RpcError {
+  if (result.status === 'refused')
+    return new RpcError('COMMAND_REFUSED', `${result.reason}: ${result.detail}`);
+  if (result.status === 'overloaded') return new RpcError('OVERLOADED');
+  return new RpcError('OUTCOME_UNKNOWN', undefined, { leader: result.leader });
+}

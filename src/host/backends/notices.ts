@@ -1,0 +1,33 @@
+/** Subscribers and what they were told, as people ask for it. */
+
+import { subscriberStateOf } from '../../authority/subscribers/subscribers.js';
+import type { NodeCore } from '../../node/node.js';
+import type { AdminDoor, SubscriberView } from '../../rpc/backend.js';
+import { RpcError } from '../../wire/rpc-error.js';
+
+export const noticesOf = (core: NodeCore): Pick<AdminDoor, 'subscribers' | 'notices' | 'notice'> => ({
+  subscribers: () => subscribersOf(core),
+  notices: (subscriber, count) => core.authority.notices(subscriber, count),
+  notice: async (leaf, subscriber) => {
+    const { authority, letters } = core;
+    const hash = subscriber === null ? null : (authority.subscribers().get(subscriber)?.details ?? null);
+    const to = await new Promise<Parameters<typeof letters.write>[1]>((resolve) =>
+      letters.details(hash, resolve),
+    );
+    const letter = await new Promise<Parameters<Parameters<typeof letters.write>[2]>[0]>((resolve) =>
+      letters.write(leaf, to, resolve),
+    );
+    if (letter !== null) return letter;
+    throw new RpcError('NOT_FOUND', `the record at leaf ${leaf} is no notice; taactl notice list shows them`);
+  },
+});
+
+function subscribersOf({ authority }: NodeCore): readonly SubscriberView[] {
+  const known = authority.subscribers();
+  const devices = new Map<string, string[]>();
+  for (const { id, subscriber } of authority.devices())
+    devices.set(subscriber, [...(devices.get(subscriber) ?? []), id]);
+  return [...new Set([...known.keys(), ...devices.keys()])]
+    .sort()
+    .map((id) => ({ ...subscriberStateOf(known, id), id, devices: devices.get(id) ?? [] }));
+}

@@ -1,0 +1,210 @@
+/** The register of a node as the gRPC services see it: entries with their texts, and the documents on its disk. */
+
+import { documentsNamedBy, orderIn } from '../../authority/orders/index.js';
+import type { RegisterState } from '../../authority/entries/register-state.js';
+import { hexOf } from '../../base/bytes.js';
+import { parse } from '../../base/cbor-reader.js';
+import type { NodeCore } from '../../node/node.js';
+import { isSpread, type Documents, type Spread } from '../../node/catch-up/documents.js';
+import type { Document, DocumentPiece, DocumentStore } from '../../node/environment.js';
+import type { Entry } from '../../register/entry.js';
+import { decodeTexts, type EntryTexts } from '../../register/texts.js';
+import type { RegisterDoor } from '../../rpc/backend.js';
+import { asked } from '../../store/index.js';
+import { durNs, NS_PER_S } from '../../time/types.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { DocumentSizes } from '../monitors/document-sizes.js';
+
+/** How long the last piece of a document waits for the other nodes; the caller asks again. */
+const UNTIL_TAKEN = durNs(3n * NS_PER_S);
+/** How long an order waits until a majority has the documents that it names. */
+const UNTIL_SPREAD = durNs(10n * NS_PER_S);
+const PIECE = 1 << 18;
+/** Texts that are remembered. They never change under their hash. */
+const MAX_TEXTS = 8_192;
+
+const NO_TEXTS: EntryTexts = { title: '', people: '', note: '', files: [] };
+
+export class ServedRegister implements RegisterDoor {
+  readonly #core: NodeCore;
+  readonly #texts = new Map<string, EntryTexts>();
+  readonly #sizes: DocumentSizes;
+
+  constructor(core: NodeCore) {
+    this.#core = core;
+    this.#sizes = new DocumentSizes(core.options.environment.documents);
+  }
+
+  async entries({ withoutTexts = false, start = 0, count = Infinity } = {}): ReturnType<
+    RegisterDoor['entries']
+  > {
+    const { entries, erased } = this.#state;
+    const wanted = [...entries.values()].filter(({ number }) => number >= start).slice(0, count);
+    return Promise.all(
+      wanted.map(async (entry) => {
+        const texts = entry.texts === null || withoutTexts ? NO_TEXTS : await this.#textsOf(entry.texts);
+        const sizes = await Promise.all(entry.documents.map((hash) => this.#sizes.of(hash)));
+        return messageOf(entry, texts, erased, sizes);
+      }),
+    );
+  }
+
+  async documents(): ReturnType<RegisterDoor['documents']> {
+    const { store } = this.#parts;
+    const named = await this.#names();
+    return [...this.#state.documents.values()].map(({ hash, leaf }) => ({
+      hash,
+      leafIndex: String(leaf),
+      here: store.has(hash),
+      entry: String(named.get(hexOf(hash))?.entry ?? 0),
+      name: named.get(hexOf(hash))?.name ?? '',
+    }));
+  }
+
+  async read(
+    hash: Uint8Array,
+    at: number,
+    { role }: Parameters<RegisterDoor['read']>[2],
+  ): Promise<DocumentPiece> {
+    if (role === 'auditor' && !this.#isForAuditors(hash))
+      throw new RpcError('ROLE_NOT_ALLOWED', 'this document is only for those who run the TAA');
+    const { store } = this.#parts;
+    // Its file may still be there for some seconds.
+    const isErased = this.#state.erased.has(hexOf(hash));
+    const piece = isErased
+      ? null
+      : await asked<DocumentPiece | null>((done) => store.read(hash, at, PIECE, done));
+    if (piece !== null) return piece;
+    const isNamed = this.#state.documents.has(hexOf(hash));
+    throw isNamed
+      ? new RpcError('CATCHING_UP', 'this node is still fetching the document from the others')
+      : new RpcError('NOT_FOUND', 'there is no document with this hash, or it was erased');
+  }
+
+  async write(hash: Uint8Array, piece: DocumentPiece): ReturnType<RegisterDoor['write']> {
+    const { store, documents } = this.#parts;
+    const have = await asked<number>((done) => store.add(hash, piece, done)).catch((cause: unknown) => {
+      throw new RpcError('DOCUMENT_NOT_TAKEN', cause instanceof Error ? cause.message : undefined, { cause });
+    });
+    const spread =
+      have < piece.size ? { holders: [], needed: 0 } : await spreadOf(documents, [hash], UNTIL_TAKEN);
+    return { have, ...spread };
+  }
+
+  /** What an operator should know, as sentences. */
+  get warnings(): readonly string[] {
+    const { documents } = this.#core;
+    if (documents === null || documents.lacking === 0) return [];
+    const why = documents.problem === null ? '' : `: ${documents.problem}`;
+    return [`${documents.lacking} documents of the register are not on this node yet${why}`];
+  }
+
+  /** Before an order is proposed. @throws RpcError DOCUMENT_NOT_SPREAD unless a majority has the documents that it names on disk */
+  async requireDocuments(statement: Uint8Array): Promise<void> {
+    // What cannot be read is refused on record.
+    const read = parse(() => orderIn(statement));
+    const hashes = read.ok ? documentsNamedBy(read.value.order) : [];
+    if (hashes.length === 0) return;
+    const spread = await spreadOf(this.#parts.documents, hashes, UNTIL_SPREAD);
+    if (isSpread(spread)) return;
+    const who = spread.holders.length === 0 ? 'no node has' : `only ${spread.holders.join(' and ')} has`;
+    throw new RpcError(
+      'DOCUMENT_NOT_SPREAD',
+      `${who} all ${hashes.length} documents that the order names, and ${spread.needed} nodes must`,
+    );
+  }
+
+  get #state(): RegisterState {
+    return this.#core.authority.register();
+  }
+
+  get #parts(): { readonly store: DocumentStore; readonly documents: Documents } {
+    const { documents } = this.#core;
+    const store = this.#core.options.environment.documents;
+    if (documents === null || store === undefined)
+      throw new RpcError('INTERNAL', 'this node keeps no documents');
+    return { documents, store };
+  }
+
+  /** An entry that was forgotten since cannot say whom its documents were for. */
+  #isForAuditors(hash: Uint8Array): boolean {
+    const name = hexOf(hash);
+    return [...this.#state.entries.values()].some(
+      ({ texts, documents, readers }) =>
+        (texts !== null && hexOf(texts) === name) ||
+        (readers !== 'team' && documents.some((document) => hexOf(document) === name)),
+    );
+  }
+
+  /** Null: not here, or no texts. */
+  async #textsOf(hash: Uint8Array): Promise<EntryTexts | null> {
+    const name = hexOf(hash);
+    const known = this.#texts.get(name);
+    const { store } = this.#parts;
+    if (!store.has(hash)) this.#texts.delete(name);
+    else if (known !== undefined) return known;
+    const document = await asked<Document | null>((done) => store.get(hash, done));
+    const texts = document === null ? null : decodeTexts(document.bytes);
+    const [oldest] = this.#texts.keys();
+    if (this.#texts.size >= MAX_TEXTS && oldest !== undefined) this.#texts.delete(oldest);
+    if (texts !== null) this.#texts.set(name, texts);
+    return texts;
+  }
+
+  /** By hash, hexadecimal. */
+  async #names(): Promise<ReadonlyMap<string, { readonly entry: number; readonly name: string }>> {
+    const names = new Map<string, { readonly entry: number; readonly name: string }>();
+    for (const { number, documents, texts } of this.#state.entries.values()) {
+      const files = texts === null ? [] : ((await this.#textsOf(texts))?.files ?? []);
+      if (texts !== null) names.set(hexOf(texts), { entry: number, name: '' });
+      documents.forEach((hash, n) => names.set(hexOf(hash), { entry: number, name: files[n] ?? '' }));
+    }
+    return names;
+  }
+}
+
+/** @param texts null: not on this node */
+function messageOf(
+  entry: Entry,
+  texts: EntryTexts | null,
+  erased: RegisterState['erased'],
+  sizes: readonly number[],
+): Awaited<ReturnType<RegisterDoor['entries']>>[number] {
+  const { title, people, note, files } = texts ?? NO_TEXTS;
+  return {
+    number: String(entry.number),
+    kind: entry.kind,
+    stage: entry.stage,
+    of: String(entry.of ?? 0),
+    sites: [...entry.sites],
+    subscribers: [...entry.subscribers],
+    responsible: entry.responsible ?? '',
+    fromDay: entry.from ?? 0,
+    untilDay: entry.until ?? 0,
+    dueDay: entry.due ?? 0,
+    readers: entry.readers,
+    documents: entry.documents.map((hash, n) => ({
+      hash,
+      name: files[n] ?? '',
+      erased: erased.has(hexOf(hash)),
+      size: String(sizes[n] ?? 0),
+    })),
+    texts: entry.texts ?? new Uint8Array(0),
+    textsMissing: texts === null,
+    title,
+    people,
+    note,
+    openedLeaf: String(entry.opened),
+    changedLeaf: String(entry.changed),
+    closedTaiNs: String(entry.closed ?? 0),
+    outcome: entry.outcome ?? '',
+    sinceTaiNs: String(entry.since ?? 0),
+    expectedTaiNs: String(entry.expected ?? 0),
+  };
+}
+
+const spreadOf = (
+  documents: Documents,
+  hashes: readonly Uint8Array[],
+  patience: typeof UNTIL_SPREAD,
+): Promise<Spread> => new Promise((resolve) => documents.spread(hashes, patience, resolve));

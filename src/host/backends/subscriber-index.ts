@@ -1,0 +1,163 @@
+/**
+ * What the log holds for each subscriber beside audits: concerns, reports, their notes, the time-stamping units that its devices ever had,
+ * and which notices have reached it.
+ * Replicated state forgets the older ones, and to search ten years takes long. So the history is searched once, when somebody first asks,
+ * and from then on only for what is new.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { CborMap } from '../../base/cbor.js';
+import { CborReader } from '../../base/cbor-reader.js';
+import type { Concern } from '../../history/concerns/concern.js';
+import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
+import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '../../history/deliveries.js';
+import type { ConfirmedReport, HistoryDoor, HoldingsDoor, LogDoor } from '../../rpc/backend.js';
+import { SEARCHED } from '../../rpc/services/own-evidence.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { readReportRecord, reportConfirmedBy } from '../../verify/report-receipt.js';
+import { RpcError } from '../../wire/rpc-error.js';
+
+const types = [
+  ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
+];
+const POSITIONS = 10_000;
+/** How long a question waits for the search, which goes on without it. */
+const PATIENCE_MS = 3_000;
+
+export class Holdings implements HoldingsDoor {
+  readonly #log: Pick<LogDoor, 'size' | 'entries' | 'body'>;
+  readonly #history: Pick<HistoryDoor, 'records'>;
+  /** By the leaf of their record. */
+  readonly #unconfirmed = new Map<number, Omit<ConfirmedReport, 'confirmedBy' | 'confirmedLeaf'>>();
+  /** By subscriber; notes for all of them under the empty text. */
+  readonly #reports = new Map<string, ConfirmedReport[]>();
+  readonly #notes = new Map<string, Uint8Array[]>();
+  /** By device. */
+  readonly #units = new Map<string, Uint8Array[]>();
+  readonly #concerns = new ConcernLog('all');
+  readonly #deliveries = new Deliveries();
+  /** Leaves before this one are taken in. */
+  #read = 0;
+  #searching: Promise<void> | null = null;
+
+  constructor(log: Pick<LogDoor, 'size' | 'entries' | 'body'>, history: Pick<HistoryDoor, 'records'>) {
+    this.#log = log;
+    this.#history = history;
+  }
+
+  async reports(subscriber: string): Promise<readonly ConfirmedReport[]> {
+    await this.#current();
+    return [...(this.#reports.get(subscriber) ?? [])].sort((a, b) => a.leaf - b.leaf);
+  }
+
+  async concerns(subscriber: string): Promise<readonly Concern[]> {
+    await this.#current();
+    // Before version 7 of the state machine only the lists of units say whose unit had a stolen key.
+    const { log: doubts } = this.#concerns.doubts;
+    for (const hash of doubts.unreadUnits()) doubts.keys.learnUnits(hash, await this.#bodyOrEmpty(hash));
+    return this.#concerns.of(subscriber);
+  }
+
+  async #bodyOrEmpty(hash: Uint8Array): Promise<Uint8Array> {
+    try {
+      return (await this.#log.body(hash)).bytes;
+    } catch (error) {
+      if (error instanceof RpcError && error.reason === 'NOT_FOUND') return new Uint8Array(0);
+      throw error;
+    }
+  }
+
+  async bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]> {
+    await this.#current();
+    return [
+      ...['', subscriber].flatMap((id) => this.#notes.get(id) ?? []),
+      ...devices.flatMap((id) => this.#units.get(id) ?? []),
+    ];
+  }
+
+  async deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries> {
+    await this.#current();
+    return this.#deliveries.of(subscriber, details);
+  }
+
+  /** @throws RpcError CATCHING_UP */
+  async #current(): Promise<void> {
+    const size = this.#log.size();
+    const late = delay(PATIENCE_MS, 'late', { ref: false });
+    while (this.#read < size) {
+      this.#searching ??= this.#search(size).finally(() => (this.#searching = null));
+      if ((await Promise.race([this.#searching, late])) === 'late')
+        throw new RpcError(
+          'CATCHING_UP',
+          'this node is still looking for the reports and deliveries in its log',
+        );
+    }
+  }
+
+  async #search(size: number): Promise<void> {
+    while (this.#read < size) {
+      const end = Math.min(size, this.#read + SEARCHED);
+      for (const index of await this.#placesUntil(end)) {
+        await this.#takeAt(index);
+        this.#read = index + 1;
+      }
+      this.#read = end;
+    }
+  }
+
+  /** Ascending. */
+  async #placesUntil(end: number): Promise<readonly number[]> {
+    const pages: (readonly number[])[] = [];
+    for (let start: number | null = this.#read; start !== null;) {
+      const question = { filter: { types }, start, end, limit: POSITIONS, newest: false };
+      const page: Awaited<ReturnType<HistoryDoor['records']>> = await this.#history.records(question);
+      pages.push(page.leaves);
+      start = page.next;
+    }
+    return pages.flat();
+  }
+
+  async #takeAt(index: number): Promise<void> {
+    const record = await this.#recordAt(index);
+    // A cluster of one node announces its report in the next leaf, of the same entry: that is all the confirmation there will be.
+    const isLast = index + 1 === this.#log.size();
+    const next = record.get('type') === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
+    this.#take(index, record);
+    if (next !== null) this.#confirm(index + 1, next);
+  }
+
+  async #recordAt(index: number): Promise<CborMap> {
+    const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);
+    return recordOf(kept(leaf)) ?? new Map();
+  }
+
+  #take(leaf: number, record: CborMap): void {
+    const [type, details, document] = [record.get('type'), record.get('details'), record.get('document')];
+    const report = readReportRecord(record);
+    if (report !== null && document instanceof Uint8Array)
+      this.#unconfirmed.set(leaf, { ...report, leaf, document });
+    this.#confirm(leaf, record);
+    this.#concerns.add(leaf, record);
+    if (type === 'noticesSent')
+      for (const result of new CborReader(record, `leaf ${leaf}`).maps('results', readDeliveryResult))
+        this.#deliveries.take(result);
+    if (!(details instanceof Uint8Array)) return;
+    if (type === 'units') add(this.#units, record.get('device'), details);
+    if (type === 'reportNote') add(this.#notes, record.get('subscriber'), details);
+  }
+
+  #confirm(confirmedLeaf: number, record: CborMap): void {
+    const said = reportConfirmedBy(record);
+    const report = said === null ? undefined : this.#unconfirmed.get(said.report);
+    if (said === null || report === undefined) return;
+    this.#unconfirmed.delete(report.leaf);
+    add(this.#reports, report.subscriber, { ...report, confirmedBy: said.node, confirmedLeaf });
+  }
+}
+
+/** A copy: a view would keep the whole bundle of its leaf in memory. */
+const kept = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+
+function add<T>(lists: Map<string, T[]>, key: unknown, item: T): void {
+  if (typeof key === 'string') lists.set(key, [...(lists.get(key) ?? []), item]);
+}

@@ -1,0 +1,205 @@
+/**
+ * `taad backup`: the ledger, the state and the documents of a node, up to its newest published checkpoint, into a directory. It is a
+ * process of its own that only reads the node's files, so it costs the node no time on its thread, and whatever ends it ends nothing else.
+ * What the node has promised (votes, its witness) is not copied: nobody may ever run on an old copy of that.
+ */
+
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { LedgerError } from '../../audit/errors.js';
+import type { TreeHead } from '../../audit/types.js';
+import { SAFEGUARDS_SINCE } from '../../authority/members/node-report.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import type { PublishedState } from '../../node/catch-up/published-state.js';
+import { readPassphrase } from '../../pki/key-store.js';
+import { weaknessOf } from '../../pki/passphrase.js';
+import { COPY_KEYS_AGAIN, keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
+import { LedgerDamagedError } from '../../store/errors.js';
+import { asked, BackupWriter, RunningNode } from '../../store/index.js';
+import { builtinLeapTable, taiFromDate } from '../../time/leap-table.js';
+import { NS_PER_S, taiNs } from '../../time/types.js';
+import { formatUtc } from '../../time/utc-label.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { copyBodies, copyCheckpoints, copyDocuments, copyTree } from './copy.js';
+import {
+  copyKeys,
+  encryptedKeys,
+  nodesWithKeys,
+  removeSpentKeys,
+  tooFewCopies,
+  type KeyCopies,
+} from './keys.js';
+import { leaveForRecord, RECORDED_SINCE } from './records.js';
+import { BackupError, provenState, withSource, type BackupSource } from './source.js';
+import { readConfig } from '../config/index.js';
+
+/** A node that runs with a majority records its clock's comparisons far more often. */
+const STALE = 3_600n * NS_PER_S;
+const RECORD_PATIENCE_MS = 10_000;
+const MIB = 2 ** 20;
+
+export interface BackupOptions {
+  readonly configFile: string;
+  readonly to: string;
+  /** Null: no keys are copied. */
+  readonly keysPassphraseFile: string | null;
+  /** How long to wait for the record, only to say that it is there. */
+  readonly recordPatienceMs?: number;
+}
+
+/** What a person is told, as it happens. */
+export interface Telling {
+  readonly say: (line: string) => void;
+  readonly warn: (line: string) => void;
+  readonly progress: (records: number, of: number) => void;
+}
+
+/** "up to 2027-03-01T02:00:07Z" */
+export const upTo = ({ image }: PublishedState): string =>
+  `up to ${formatUtc(taiNs(image.appliedTime), builtinLeapTable).replace(/\.\d+/, '')}`;
+
+/** @throws ConfigError, StoreError, BackupError, and errors of key files */
+export async function backUp(options: BackupOptions, tell: Telling): Promise<void> {
+  const config = readConfig(options.configFile);
+  const { keysPassphraseFile, recordPatienceMs = RECORD_PATIENCE_MS } = options;
+  // Before the hour that a first run may take.
+  const keys = keysPassphraseFile === null ? null : encryptedKeys(config, keysPassphraseFile);
+  // Not refused: a nightly job that has always used this passphrase must go on making backups.
+  const weakness = keysPassphraseFile === null ? null : weaknessOf(readPassphrase(keysPassphraseFile));
+  if (weakness !== null)
+    tell.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
+  const { dataDirectory } = config;
+  const waiting = await RunningNode.reading(dataDirectory, (node) => {
+    const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
+    const place = { path: resolve(options.to), dataDirectory, genesis: node.genesis };
+    return BackupWriter.writing(place, (writer) =>
+      withSource(node, genesis, (source) =>
+        run({ node, genesis, source, writer, keys, tell }).catch(ofLedger),
+      ),
+    );
+  });
+  tell.say(await recordText(waiting, recordPatienceMs));
+}
+
+interface Run {
+  readonly node: RunningNode;
+  readonly genesis: Genesis;
+  readonly source: BackupSource;
+  readonly writer: BackupWriter;
+  readonly keys: KeyCopies | null;
+  readonly tell: Telling;
+}
+
+/** @returns the file that waits to be put on record; null if the cluster knows no such record yet */
+async function run(parts: Run): Promise<string | null> {
+  const { node, genesis, source, writer, keys, tell } = parts;
+  const { state } = source;
+  const { checkpoint, image, entries, ledger, authority } = state;
+  const { nodeId } = node.identity;
+  await requireContinued(writer, state);
+  await copyTree(ledger, writer, (records) => tell.progress(records, image.size));
+  await copyCheckpoints(source, writer);
+  const bodies = await copyBodies(source, writer);
+  const { documents, lacking } = await copyDocuments(source, node.directory.documents, writer);
+  if (keys !== null) await copyKeys(writer, nodeId, keys);
+  const head = { node: nodeId, checkpoint, image, kept: source.kept, entries, bodies, documents };
+  const { bytes, removed } = await writer.finish(head, (backup) => provenState(backup, genesis));
+  const spent = await removeSpentKeys(writer, authority);
+  const withKeys = await nodesWithKeys(writer.path);
+  for (const warning of warnings(parts, spent, withKeys)) tell.warn(warning);
+  if (lacking.length > 0) throw incomplete(writer.path, nodeId, lacking);
+  const keyFiles = await verifyKeyFiles(writer.path);
+  const keyDamage = keyDamageText(writer.path, keyFiles);
+  if (keyDamage !== null)
+    throw new BackupError('BACKUP_KEYS_DAMAGED', `${writer.path} has all records, but ${keyDamage}`);
+  const unverified = keyFiles.unverified.join(', ');
+  if (unverified !== '')
+    tell.warn(`${unverified} has no checksums, and was NOT verified; ${COPY_KEYS_AGAIN}`);
+  const { files, bytes: written } = writer.written;
+  tell.say(`${writer.path} holds ${image.size} records ${upTo(state)} and ${documents.length} documents`);
+  tell.say(
+    `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
+      `all of it${unverified === '' ? '' : ` except ${unverified}`} was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
+  );
+  if (keys !== null)
+    tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
+  if (authority.stateMachineVersion() < RECORDED_SINCE) return null;
+  return leaveForRecord(node.directory.path, {
+    ...ledger.head(),
+    until: taiNs(image.appliedTime),
+    documents: documents.length,
+    head: sha256(bytes),
+    keys: withKeys.includes(nodeId),
+    sharesVolume: authority.stateMachineVersion() >= SAFEGUARDS_SINCE ? writer.sharesVolume : undefined,
+  });
+}
+
+/** A backup is only ever replaced by one that contains it: it may be the last proof of what a recovery has lost. */
+async function requireContinued({ before, path }: BackupWriter, { ledger }: PublishedState): Promise<void> {
+  const old = before === null ? undefined : readCheckpoint(before.checkpoint)?.checkpoint;
+  if (old === undefined) return;
+  if (old.size > ledger.size) {
+    throw new BackupError(
+      'BACKUP_AHEAD',
+      `${path} holds ${old.size} records, this node only ${ledger.size}; wait until it has caught up, or name another directory`,
+    );
+  }
+  const { root } = await asked<TreeHead>((done) => ledger.headAt(old.size, done));
+  if (equalBytes(root, old.root)) return;
+  throw new BackupError(
+    'BACKUP_OTHER_HISTORY',
+    `the log of this node does not continue the ${old.size} records in ${path}, as after a recovery that lost some; keep that directory as evidence, and name a new one`,
+  );
+}
+
+function warnings(
+  { source: { state }, writer, node }: Run,
+  spent: readonly string[],
+  withKeys: readonly string[],
+): readonly string[] {
+  const { authority, image } = state;
+  const { mended, path, sharesVolume } = writer;
+  const onRecord = [...authority.backups()].flatMap(([name, { keysCopied }]) => (keysCopied ? [name] : []));
+  const tooFew = tooFewCopies(authority.membership().current, [...withKeys, ...onRecord]);
+  const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE;
+  return [
+    mended.length > 0 &&
+      `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}`,
+    sharesVolume && `${path} is on the volume of the node; copy it to another one, at another site`,
+    isStale &&
+      `${node.identity.nodeId} has no published records of the last hour; is it stopped, or cut off from the others?`,
+    spent.length > 0 &&
+      `removed, because they may not be used any more: ${spent.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
+    tooFew !== null &&
+      (authority.stateMachineVersion() < RECORDED_SINCE
+        ? `${tooFew}; copies at other sites are known from version ${RECORDED_SINCE} of the state machine on`
+        : tooFew),
+  ].filter((warning) => typeof warning === 'string');
+}
+
+const incomplete = (path: string, node: string, lacking: readonly string[]): BackupError =>
+  new BackupError(
+    'BACKUP_INCOMPLETE',
+    `${path} has all records, but lacks ${lacking.length} documents that ${node} has not got whole (${lacking.slice(0, 3).join(', ')}); ` +
+      'taactl document get HASH makes a node fetch a damaged one again. Then run this again',
+  );
+
+/** The tree that is read here is the node's. */
+function ofLedger(error: unknown): never {
+  throw error instanceof LedgerError
+    ? new LedgerDamagedError(error.message.split(';')[0] ?? '', error)
+    : error;
+}
+
+async function recordText(waiting: string | null, patienceMs: number): Promise<string> {
+  if (waiting === null)
+    return `backups are put on record from version ${RECORDED_SINCE} of the state machine on`;
+  const end = performance.now() + patienceMs;
+  while (existsSync(waiting) && performance.now() < end) await delay(100);
+  return existsSync(waiting)
+    ? 'the node puts this backup on record when it runs and has a majority'
+    : 'the node has put this backup on record';
+}

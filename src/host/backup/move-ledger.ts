@@ -1,0 +1,45 @@
+/** `taad move-ledger`: the ledger of a stopped node goes into another engine, and a person sees how long it takes. */
+
+import { moveLedger, type MoveProgress } from '../../store/index.js';
+import { readConfig } from '../config/index.js';
+
+const TELL_MS = 5_000;
+const MIB = 2 ** 20;
+
+/**
+ * To the engine that the configuration asks for, or to LevelDB, which every Node can read.
+ * @param tell one line of progress
+ * @returns what was done @throws ConfigError, StoreError
+ */
+export async function moveNodeLedger(configFile: string, tell: (line: string) => void): Promise<string> {
+  const { node, dataDirectory, storeEngine } = readConfig(configFile);
+  const to = storeEngine ?? 'leveldb';
+  const begun = performance.now();
+  const moved = await moveLedger(dataDirectory, to, paced(begun, tell));
+  if (moved.how === 'not') return `the ledger of ${node} is in ${to} already\n`;
+  if (moved.how === 'returned')
+    return (
+      `the ledger of ${node} that was left in ${to} is in force again, because the one in ${moved.from} lacked records; ` +
+      'that one stays beside it until nothing is missing. Start the node\n'
+    );
+  const { from, values, bytes } = moved;
+  const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+  return (
+    `the ledger of ${node} was moved from ${from} to ${to}, read back and compared: ` +
+    `${values} values, ${(bytes / MIB).toFixed(1)} MiB, in ${seconds} s. Start the node\n`
+  );
+}
+
+/** Every few seconds, with what is left at the speed so far. */
+function paced(begun: number, tell: (line: string) => void): (progress: MoveProgress) => void {
+  let told = begun;
+  return ({ done, total }) => {
+    const now = performance.now();
+    if (now - told < TELL_MS) return;
+    told = now;
+    const left = Math.ceil((((now - begun) / done) * (total - done)) / 1000);
+    tell(
+      `${Math.floor((100 * done) / total)} % of ${Math.ceil(total / MIB)} MiB read, about ${left} s left\n`,
+    );
+  };
+}

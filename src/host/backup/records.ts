@@ -1,0 +1,96 @@
+/**
+ * How a backup comes on record. `taad backup` holds no key and has no connection, so it leaves a small file in the data directory; the
+ * node testifies to it, and removes it when the state machine has answered. A crash in between gives a second record, and never none.
+ */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BackupMade } from '../../authority/commands/node-commands.js';
+import { hexOf } from '../../base/bytes.js';
+import { decodeMap, orNull } from '../../base/cbor-reader.js';
+import { encode } from '../../base/cbor.js';
+import { writeFileAtomically } from '../../files/atomic-file.js';
+import type { CommandResult } from '../../node/proposing/proposals.js';
+import { contentsOf, namesIn } from '../../store/backup/files.js';
+import { backupWorkIn } from '../../store/index.js';
+import { taiNs } from '../../time/types.js';
+
+/** The first version of the state machine that knows the record. */
+export const RECORDED_SINCE = 6;
+const LOOK_MS = 1_000;
+/** By the size of the backup, so that they are proposed in the order in which they were made. */
+const NAME = /^made-\d{16}-[0-9a-f]{16}(-keys)?$/;
+
+/** @returns the file, which is gone once the backup is on record */
+export async function leaveForRecord(dataDirectory: string, made: BackupMade): Promise<string> {
+  const name = `made-${String(made.size).padStart(16, '0')}-${hexOf(made.head).slice(0, 16)}`;
+  const file = join(backupWorkIn(dataDirectory), made.keys ? `${name}-keys` : name);
+  await writeFileAtomically(file, encode({ v: 1, ...made }));
+  return file;
+}
+
+const madeIn = (bytes: Uint8Array): BackupMade | null =>
+  orNull(() =>
+    decodeMap(bytes, 'made', (reader) => {
+      reader.version(1);
+      return {
+        size: reader.uint('size'),
+        root: reader.bytes('root', { length: 32 }),
+        until: taiNs(reader.int64('until')),
+        documents: reader.uint('documents'),
+        head: reader.bytes('head', { length: 32 }),
+        keys: reader.bool('keys'),
+        ...(reader.has('sharesVolume') ? { sharesVolume: reader.bool('sharesVolume') } : {}),
+      };
+    }),
+  );
+
+export interface RecordingNode {
+  readonly authority: { stateMachineVersion(): number };
+  readonly testimony: { backupMade(made: BackupMade, done: (result: CommandResult) => void): void };
+}
+
+export class BackupRecords {
+  readonly #directory: string;
+  readonly #node: RecordingNode;
+  #timer: NodeJS.Timeout | null = null;
+  #isClosed = false;
+
+  constructor(dataDirectory: string, node: RecordingNode) {
+    this.#directory = backupWorkIn(dataDirectory);
+    this.#node = node;
+    this.#later();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  #later(): void {
+    if (this.#isClosed) return;
+    // What cannot be read or removed now is looked at again; `taad backup` says that it is not on record.
+    const again = (): void => this.#later();
+    this.#timer = setTimeout(() => void this.#look().then(again, again), LOOK_MS).unref();
+  }
+
+  async #look(): Promise<void> {
+    const names = (await namesIn(this.#directory)).filter((name) => NAME.test(name)).sort();
+    for (const name of names) {
+      const file = join(this.#directory, name);
+      const made = madeIn((await contentsOf(file)) ?? new Uint8Array(0));
+      if (this.#isClosed || this.#node.authority.stateMachineVersion() < RECORDED_SINCE) return;
+      if (made !== null && !(await this.#isAnswered(made))) return;
+      await rm(file, { force: true });
+    }
+  }
+
+  /** Refused is answered too: the refusal is a record. */
+  #isAnswered(made: BackupMade): Promise<boolean> {
+    return new Promise((resolve) =>
+      this.#node.testimony.backupMade(made, ({ status }) =>
+        resolve(status === 'accepted' || status === 'refused'),
+      ),
+    );
+  }
+}

@@ -1,0 +1,292 @@
+/**
+ * `taad recover`: a cluster whose majority is lost for good goes on with one member, whose process is stopped. First its
+ * state is looked at and told (`outline`); an administrator orders the recovery over exactly that state, members' keys
+ * allow it (taactl recovery …); then it is written behind the log, in one synced batch: a crash leaves all of it or nothing.
+ *
+ * Refused: a running node (its directory is locked), a suspect one, a directory of another cluster or node, a file that
+ * was made for another state or allowed by too few, a node that knows of published records it does not hold, a second run.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { stringify } from 'yaml';
+import { fileKinds, readNamedFile } from '../../files/named-file.js';
+import { birthAuthority, restoreAuthority } from '../../authority/authority.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import { applicable } from '../../raft/configuration.js';
+import { incarnationOf } from '../../raft/membership.js';
+import type { LogImage } from '../../raft/storage.js';
+import type { Entry, LogIndex } from '../../raft/types.js';
+import {
+  asked,
+  noteRecovered,
+  openDataDirectory,
+  recordedEngine,
+  type DataDirectory,
+} from '../../store/index.js';
+import { taiFromDate } from '../../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { CborError } from '../../base/cbor.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import {
+  decodeRecovery,
+  decodeRecoveryOrder,
+  orderedAt,
+  type Recovery,
+  type RecoveryOrder,
+} from '../../verify/members/recovery.js';
+import { recoveryEntries, type LogAtRest } from '../../node/membership/recovery-entries.js';
+import { readConfig, type NodeConfig } from '../config/index.js';
+import { readGenesis } from '../config/genesis-file.js';
+
+export type RecoveryErrorCode =
+  | 'RECOVERY_NO_DIRECTORY'
+  | 'RECOVERY_NODE_SUSPECT'
+  | 'RECOVERY_INCOMPLETE'
+  | 'RECOVERY_BEHIND'
+  | 'RECOVERY_MALFORMED'
+  | 'RECOVERY_ELSEWHERE'
+  | 'RECOVERY_STALE'
+  | 'RECOVERY_EXPIRED'
+  | 'RECOVERY_CLOCKS_DIFFER'
+  | 'RECOVERY_DONE'
+  | 'RECOVERY_NOT_ALLOWED';
+
+export class RecoveryError extends Error {
+  override readonly name = 'RecoveryError';
+  readonly code: RecoveryErrorCode;
+
+  constructor(code: RecoveryErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+/** By how much the administrator's clock may be ahead of this host's. Unit: ns. */
+const CLOCK_TOLERANCE = 3_600n * NS_PER_S;
+
+/** Payload bytes read at once. */
+const READ_BYTES = 1 << 20;
+
+/** What an administrator orders the recovery over, as YAML for `taactl recovery order`. @throws RecoveryError, StoreError */
+export async function recoveryOutline(configFile: string): Promise<string> {
+  return atRest(configFile, (config, genesis, store, rest) => {
+    const { current } = rest.authority.membership();
+    // While no checkpoint attests the last change, the members before it must allow the recovery as well.
+    const { previous } = rest.authority.checkpointPolicy(rest.size);
+    return Promise.resolve(
+      stringify({
+        cluster: genesis.clusterId,
+        node: config.node,
+        directory: hexOf(store.identity.incarnation),
+        lastIndex: rest.lastIndex,
+        lastTerm: rest.lastTerm,
+        logSize: rest.size,
+        printedAt: new Date().toISOString(),
+        lost: current.members.map(({ id }) => id).filter((id) => id !== config.node),
+        needs: { keys: current.quorum, sites: current.distinctSites },
+        ...(previous == null
+          ? {}
+          : {
+              needsAlso: {
+                keys: previous.quorum,
+                sites: previous.distinctSites,
+                of: previous.nodes.map(({ name }) => name),
+              },
+            }),
+      }),
+    );
+  });
+}
+
+/** Carries a recovery out. @returns what was done, for a person @throws RecoveryError, StoreError */
+export async function recover(configFile: string, recoveryFile: string): Promise<string> {
+  const file = new Uint8Array(readNamedFile(recoveryFile, fileKinds.recovery));
+  const recovery = readable(recoveryFile, file);
+  return atRest(configFile, async (config, genesis, store, rest) => {
+    const act = await fitting(recovery, config, genesis, store, rest);
+    const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
+    const made = recoveryEntries(rest, file, self, genesis, {
+      nonce: new Uint8Array(randomBytes(16)),
+      // It cannot be earlier than its order, even if this host's clock is behind.
+      now: later(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
+      verifier: nodeVerifier,
+    });
+    if (!made.ok) {
+      const why = made.reason === 'RECOVERY_NOT_ALLOWED' ? made.detail : `${made.reason}: ${made.detail}`;
+      throw new RecoveryError('RECOVERY_NOT_ALLOWED', `${recoveryFile}: ${why}`);
+    }
+    const { hardState, entries } = made;
+    await asked<undefined>((done) => store.log.persist({ hardState, entries }, (error) => done(error)));
+    await noteRecovered(config.dataDirectory);
+    return (
+      `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
+      'what only the lost nodes held is not among them. Start it, then order new members in (taactl node add); ' +
+      'it is not ready until a second one votes. Every device is held until people release it: go on with taactl recovery review. ' +
+      'The lost nodes must never run again\n'
+    );
+  });
+}
+
+const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
+
+function readable(path: string, file: Uint8Array): Recovery {
+  try {
+    return decodeRecovery(file);
+  } catch (cause) {
+    if (!(cause instanceof CborError)) throw cause;
+    throw new RecoveryError(
+      'RECOVERY_MALFORMED',
+      `${path} is no recovery file (${cause.code} at ${cause.where}); make one with taactl recovery order`,
+      { cause },
+    );
+  }
+}
+
+/** Whether the file was made for this place and this state, with the reason a person needs. */
+async function fitting(
+  { order }: Recovery,
+  config: NodeConfig,
+  genesis: Genesis,
+  store: DataDirectory,
+  rest: LogAtRest,
+): Promise<RecoveryOrder> {
+  const { act, ...head } = orderIn(order.statement);
+  const { cluster, expires } = head;
+  if (cluster !== genesis.clusterId) {
+    throw new RecoveryError(
+      'RECOVERY_ELSEWHERE',
+      `the recovery was ordered for cluster ${cluster}, this is ${genesis.clusterId}`,
+    );
+  }
+  if (act.node !== config.node || !equalBytes(act.incarnation, store.identity.incarnation)) {
+    throw new RecoveryError(
+      'RECOVERY_ELSEWHERE',
+      `the recovery was ordered for ${act.node} with directory ${hexOf(act.incarnation)}, ` +
+        `this is ${config.node} with ${hexOf(store.identity.incarnation)}`,
+    );
+  }
+  const steps = rest.authority.membershipSteps(rest.size);
+  if (steps.some((step) => equalBytes(step.order.statement, order.statement))) {
+    // That run may have been killed at its very end.
+    await noteRecovered(config.dataDirectory);
+    throw new RecoveryError('RECOVERY_DONE', 'this recovery was carried out here before; start the node');
+  }
+  if (act.lastIndex !== rest.lastIndex || act.lastTerm !== rest.lastTerm) {
+    throw new RecoveryError(
+      'RECOVERY_STALE',
+      `the recovery was ordered over a log that ends at entry ${act.lastIndex} of term ${act.lastTerm}, ` +
+        `it ends at ${rest.lastIndex} of term ${rest.lastTerm}; have it ordered again over a new outline`,
+    );
+  }
+  const now = taiFromDate(Date.now());
+  if (expires <= now) {
+    throw new RecoveryError(
+      'RECOVERY_EXPIRED',
+      'the order has expired by this host’s clock; have it signed again',
+    );
+  }
+  // The numbers of later audits are derived from this host's clock, so a second clock has to agree with it.
+  if (orderedAt(head) - now > CLOCK_TOLERANCE) {
+    throw new RecoveryError(
+      'RECOVERY_CLOCKS_DIFFER',
+      'by this host’s clock the order is signed in the future; set the clock here and on the administrator’s machine, and have it signed again',
+    );
+  }
+  return act;
+}
+
+function orderIn(statement: Uint8Array): ReturnType<typeof decodeRecoveryOrder> {
+  try {
+    return decodeRecoveryOrder(statement);
+  } catch (cause) {
+    if (!(cause instanceof CborError)) throw cause;
+    throw new RecoveryError(
+      'RECOVERY_MALFORMED',
+      `the file holds another order than one to recover (${cause.code}); make one with taactl recovery order`,
+      { cause },
+    );
+  }
+}
+
+/** Opens the directory of a stopped node, which locks it, and works on what it holds. */
+async function atRest<T>(
+  configFile: string,
+  work: (config: NodeConfig, genesis: Genesis, store: DataDirectory, rest: LogAtRest) => Promise<T>,
+): Promise<T> {
+  const config = readConfig(configFile);
+  const { genesisBytes, genesis } = readGenesis(config);
+  const engine = await recordedEngine(config.dataDirectory);
+  if (engine === null) {
+    throw new RecoveryError(
+      'RECOVERY_NO_DIRECTORY',
+      `${config.dataDirectory} holds no data directory; recover on a member that still has its own`,
+    );
+  }
+  const store = await openDataDirectory({
+    path: config.dataDirectory,
+    clusterId: genesis.genesis.clusterId,
+    nodeId: config.node,
+    engine,
+    genesisBytes,
+  });
+  try {
+    if (store.suspect !== null) {
+      throw new RecoveryError(
+        'RECOVERY_NODE_SUSPECT',
+        `the log of ${config.node} is damaged (${store.suspect.error.message}); recover another member`,
+      );
+    }
+    return await work(config, genesis.genesis, store, await logAtRest(store, genesis.genesis));
+  } finally {
+    await store.close();
+  }
+}
+
+/** The state that everything in the log makes, committed or not. */
+export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise<LogAtRest> {
+  const log = await asked<LogImage>((done) => store.log.load(done));
+  const image = await asked<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
+    store.ledger.loadImage(done),
+  );
+  const deps = { verifier: nodeVerifier, statements: statementCodec };
+  const begun = image ?? null;
+  const born = begun === null ? birthAuthority(genesis, deps) : null;
+  const authority = born?.authority ?? restoreAuthority(begun?.state ?? new Uint8Array(0), genesis, deps);
+  let size = born?.leaves.length ?? begun?.size ?? 0;
+  let index = begun?.appliedIndex ?? 0;
+  let lastTime = begun?.appliedTime ?? 0n;
+  if (index + 1 < log.firstIndex) {
+    throw new RecoveryError(
+      'RECOVERY_INCOMPLETE',
+      `the ledger ends at entry ${index}, the log begins at ${log.firstIndex}; recover another member`,
+    );
+  }
+  while (index < log.lastIndex) {
+    const entries = await asked<readonly Entry[]>((done) =>
+      store.log.read((index + 1) as LogIndex, log.lastIndex, READ_BYTES, done),
+    );
+    for (const entry of entries) {
+      index = entry.index;
+      lastTime = entry.time;
+      const given = applicable(entry);
+      if (given !== null) size += authority.apply(given, size).leaves.length;
+    }
+  }
+  await requireNothingBeyond(store, size);
+  const lastTerm = log.termRuns.at(-1)?.term ?? log.base?.term ?? 0;
+  return { authority, size, lastIndex: log.lastIndex, lastTerm, lastTime, hardState: log.hardState };
+}
+
+/** What was published and is not here may be with somebody: going on without it would contradict receipts. */
+async function requireNothingBeyond(store: DataDirectory, size: number): Promise<void> {
+  const note = await asked<Uint8Array | null>((done) => store.ledger.newestCheckpoint(done));
+  const published = note === null ? 0 : (readCheckpoint(note)?.checkpoint.size ?? 0);
+  if (published <= size) return;
+  throw new RecoveryError(
+    'RECOVERY_BEHIND',
+    `a checkpoint of ${published} records was published, the log here makes ${size}; recover a member that holds them`,
+  );
+}

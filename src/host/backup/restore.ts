@@ -1,0 +1,186 @@
+/**
+ * `taad restore`: a new data directory from a backup, of which nothing is believed that the configured genesis does not prove. It is never
+ * the node that was: that one may have voted and signed since. So it either joins under a new name, or, when all is lost, is the survivor
+ * of a recovery (./recover.ts), before which it does not start.
+ */
+
+import { join, resolve } from 'node:path';
+import { LedgerError } from '../../audit/errors.js';
+import type { LedgerWrites } from '../../audit/storage.js';
+import { TILE_WIDTH, tilesWith } from '../../audit/tiles.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { beginMemory } from '../../clock/memory-file.js';
+import { writeFileAtomically } from '../../files/atomic-file.js';
+import type { PublishedState } from '../../node/catch-up/published-state.js';
+import type { LogBatch } from '../../raft/storage.js';
+import { backupDamaged, packOf, requireSoundGenesis } from '../../store/backup/files.js';
+import { fileNameOf } from '../../store/backup/head.js';
+import { layoutOf } from '../../store/directory-files.js';
+import {
+  asked,
+  Backup,
+  chooseEngine,
+  createRestored,
+  type DataDirectory,
+  type RestoredOptions,
+} from '../../store/index.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { memberOf } from '../../verify/members/membership.js';
+import { BackupError, provenState } from './source.js';
+import { upTo, type Telling } from './index.js';
+import { readConfig, type NodeConfig } from '../config/index.js';
+import { readGenesis } from '../config/genesis-file.js';
+import { compareWitnessed, readWitnessed } from './restore-checkpoints.js';
+
+export interface RestoreOptions {
+  readonly configFile: string;
+  readonly from: string;
+  /** Checkpoints, receipts and other backups that the restored log is compared with. */
+  readonly checkpoints: readonly string[];
+}
+
+/** @throws ConfigError, StoreError, BackupError; then there is no data directory */
+export async function restore(options: RestoreOptions, tell: Telling): Promise<void> {
+  const config = readConfig(options.configFile);
+  const { genesisBytes, genesis: verified } = readGenesis(config);
+  const { genesis } = verified;
+  const { backup, state } = await provenBackup(resolve(options.from), genesisBytes, genesis);
+  const isRecovery = needsRecovery(config, state);
+  const witnessed = await readWitnessed(options.checkpoints);
+  const compared = await reading(backup, compareWitnessed(witnessed, state, isRecovery));
+  const { engine } = await chooseEngine({ configured: config.storeEngine ?? undefined });
+  const { dataDirectory: path, node: nodeId } = config;
+  const place = { path, clusterId: genesis.clusterId, nodeId, engine, awaitsRecovery: isRecovery };
+  await restoreInto(place, backup, state, tell.progress);
+  const { size, root } = state.ledger.head();
+  tell.say(`${path} holds ${size} records ${upTo(state)} and ${backup.head.documents.length} documents`);
+  tell.say(`from the genesis to the published root ${hexOf(root)} nothing is missing or changed`);
+  for (const line of compared) tell.say(line);
+  const lacking = state.authority.register().documents.size - backup.head.documents.length;
+  if (lacking > 0) tell.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
+  for (const line of isRecovery ? recoveryAhead(config, state) : joiningAhead(config)) tell.say(line);
+}
+
+/** @throws StoreError, BackupError */
+export async function provenBackup(
+  path: string,
+  genesisBytes: Uint8Array,
+  genesis: Genesis,
+): Promise<{ readonly backup: Backup; readonly state: PublishedState }> {
+  const backup = await Backup.open(path);
+  if (!equalBytes(backup.genesis, genesisBytes)) {
+    requireSoundGenesis(path, backup.genesis);
+    throw new BackupError(
+      'RESTORE_OTHER_CLUSTER',
+      `${path} holds another genesis than that of ${genesis.clusterId}; name a backup of this cluster`,
+    );
+  }
+  return { backup, state: provenState(backup, genesis) };
+}
+
+/** @throws StoreError; then there is no data directory */
+export function restoreInto(
+  place: Omit<RestoredOptions, 'genesisBytes'>,
+  backup: Backup,
+  state: PublishedState,
+  progress: Telling['progress'],
+): Promise<void> {
+  return createRestored({ ...place, genesisBytes: backup.genesis }, async (directory) => {
+    await reading(backup, copyBackup(backup, state, directory, progress));
+    // A node whose log is not empty would take a missing memory of its clock for lost, and wait for an operator.
+    await beginMemory(join(layoutOf(place.path).clock, 'memory'));
+  });
+}
+
+function needsRecovery({ node, join: joins }: NodeConfig, { authority }: PublishedState): boolean {
+  const { current } = authority.membership();
+  if (memberOf(current, node) !== undefined) return true;
+  const isFormer = current.former.some(({ id }) => id === node);
+  if (joins && !isFormer) return false;
+  throw new BackupError(
+    'RESTORE_NOT_A_MEMBER',
+    `${node} ${isFormer ? 'has left the cluster' : 'is no member'}; give a new member a name that was never used and "join: true", ` +
+      `or, if every site is lost, restore as one of ${current.members.map(({ id }) => id).join(', ')}`,
+  );
+}
+
+/** What the tree does not bear out is damage of the backup. */
+async function reading<T>({ path }: Backup, work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof LedgerError)) throw error;
+    throw error.code === 'unreadable'
+      ? error.cause
+      : backupDamaged(path, '', `(${error.message.split(';')[0]})`);
+  }
+}
+
+const NOTHING: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
+
+async function copyBackup(
+  backup: Backup,
+  state: PublishedState,
+  directory: DataDirectory,
+  progress: Telling['progress'],
+): Promise<void> {
+  const { ledger, image } = state;
+  const { kept, bodies, documents } = backup.head;
+  const write = (writes: Partial<LedgerWrites>): Promise<void> =>
+    asked((done) => directory.ledger.write({ ...NOTHING, ...writes }, done));
+  // First, because its version says whether bundles are compressed.
+  await write(kept === null ? { image } : { image, kept });
+  for (let index = 0; (index + 1) * TILE_WIDTH <= image.size; index++) {
+    const leaves = await asked<readonly Uint8Array[]>((done) =>
+      ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done),
+    );
+    const tiles = [];
+    for (const tile of tilesWith(index))
+      tiles.push({
+        ...tile,
+        hashes: await asked<Uint8Array>((done) => ledger.tile(tile.level, tile.index, done)),
+      });
+    await write({ bundles: [{ index, leaves }], tiles });
+    progress((index + 1) * TILE_WIDTH, image.size);
+  }
+  for (let pack = 0; pack <= packOf(image.size); pack++) {
+    const notes = await backup.checkpoints(pack);
+    await write({ checkpoints: notes.filter(({ size }) => size < image.size), oldCheckpoints: true });
+  }
+  await write({ checkpoints: [{ size: image.size, note: state.checkpoint }] });
+  for (const name of bodies)
+    await write({ bodies: [{ ...name, bytes: await backup.contents('bodies', name) }] });
+  await asked((done) => directory.ledger.sync(done));
+  for (const name of documents) {
+    const file = join(directory.directory.documents, fileNameOf(name));
+    await writeFileAtomically(file, await backup.contents('documents', name));
+  }
+  await copyLog(state, directory);
+}
+
+/** All of it is committed, and nobody has a vote of this directory. */
+async function copyLog({ base, entries }: PublishedState, { log }: DataDirectory): Promise<void> {
+  const persist = (batch: LogBatch): Promise<void> => asked((done) => log.persist(batch, done));
+  const upToEntry = ({ index, term }: Pick<typeof base, 'index' | 'term'>) => ({
+    term,
+    vote: null,
+    commit: index,
+  });
+  await asked((done) => log.load(done));
+  if (base.index > 0) await persist({ hardState: upToEntry(base), restartAfter: base, entries: [] });
+  await persist({ hardState: upToEntry(entries.at(-1) ?? base), entries });
+}
+
+const joiningAhead = ({ node }: NodeConfig): readonly string[] => [
+  `${node} is a new member: order it in (taactl node replace, or add) and start it. It fetches what is newer from the others`,
+];
+
+function recoveryAhead({ node }: NodeConfig, state: PublishedState): readonly string[] {
+  const { quorum, distinctSites } = state.authority.membership().current;
+  return [
+    `${node} is the name of a member, so this directory starts only after a recovery. If another node still has its data, do not go on: ` +
+      'empty this directory, and restore as a new member',
+    `If every site has lost its data, go on with taad recover, which needs the log keys of ${quorum} members at ${distinctSites} sites. ` +
+      `Every checkpoint of more than ${state.image.size} records is lost then, with the orders and certificates that it covers`,
+  ];
+}

@@ -1,0 +1,99 @@
+/** What a backup is made of: the newest published state of a node, taken from its data directory while it runs. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { decodeKept } from '../../audit/kept-snapshot.js';
+import type { LedgerOrigin, LedgerStore } from '../../audit/storage.js';
+import { statementCodec } from '../../authority/audits/statements.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { CodedError } from '../../base/errors.js';
+import { provePublished, type PublishedState } from '../../node/catch-up/published-state.js';
+import { backupDamaged, saltedIn } from '../../store/backup/files.js';
+import type { SaltedName } from '../../store/backup/head.js';
+import { asked, StoreError, type Backup, type RunningNode } from '../../store/index.js';
+import type { Genesis } from '../../verify/genesis.js';
+
+export class BackupError extends CodedError<
+  | 'BACKUP_NOT_YET'
+  | 'BACKUP_AHEAD'
+  | 'BACKUP_OTHER_HISTORY'
+  | 'BACKUP_INCOMPLETE'
+  | 'BACKUP_KEYS_DAMAGED'
+  | 'RESTORE_OTHER_CLUSTER'
+  | 'RESTORE_NOT_A_MEMBER'
+  | 'RESTORE_CHECKPOINT_UNFIT'
+> {
+  override readonly name = 'BackupError';
+}
+
+export interface BackupSource {
+  readonly state: PublishedState;
+  readonly kept: Uint8Array | null;
+  readonly store: Pick<LedgerStore, 'readCheckpoint' | 'readBodies'>;
+  /** The files that the node has, by hash. */
+  readonly documents: ReadonlyMap<string, SaltedName>;
+}
+
+const authorityDeps = { verifier: nodeVerifier, statements: statementCodec };
+
+/** Together they outlast the two seconds within which a cluster publishes what it has committed. */
+const ATTEMPTS = 6;
+const PAUSE_MS = 1_000;
+
+/**
+ * A node moves on while it is read, so what does not fit is read again. That goes also for a document that the state names and the node
+ * lacks: it may just have been erased, by a record that is published in a moment.
+ * @throws StoreError, BackupError
+ */
+export async function withSource<T>(
+  node: RunningNode,
+  genesis: Genesis,
+  work: (source: BackupSource) => Promise<T>,
+): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    const isLast = attempt === ATTEMPTS;
+    const reached = { work: false };
+    try {
+      const done = await node.withLedger(async (store) => {
+        const source = await sourceIn(node, store, genesis);
+        const named = [...source.state.authority.register().documents.keys()];
+        if (!isLast && named.some((hash) => !source.documents.has(hash))) return null;
+        reached.work = true;
+        return { value: await work(source) };
+      });
+      if (done !== null) return done.value;
+    } catch (error) {
+      const mayPass = error instanceof StoreError || error instanceof BackupError;
+      if (reached.work || isLast || !mayPass) throw error;
+    }
+    await delay(PAUSE_MS);
+  }
+}
+
+async function sourceIn(node: RunningNode, store: LedgerStore, genesis: Genesis): Promise<BackupSource> {
+  const notYet = (why: string): BackupError =>
+    new BackupError(
+      'BACKUP_NOT_YET',
+      `${node.identity.nodeId} ${why}; wait until taactl status calls it ok, or make the backup at another site`,
+    );
+  const origin = await asked<LedgerOrigin | null>((done) => store.loadOrigin(done));
+  if (origin !== null && origin.next !== null) throw notYet('is still fetching old records');
+  const checkpoint = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  if (checkpoint === null) throw notYet('knows of no published checkpoint');
+  const encoded = await asked<Uint8Array | null>((done) => store.loadKept(done));
+  const kept = encoded === null ? null : decodeKept(encoded);
+  // After the ledger: the log then has all that the checkpoint speaks of.
+  const entries = await node.entriesAfter(kept?.index ?? 0);
+  const verdict = provePublished({ kept, entries, checkpoint }, genesis, store, authorityDeps);
+  if (!verdict.ok) throw notYet(`does not hold what is published (${verdict.fault})`);
+  const documents = await saltedIn(node.directory.documents);
+  return { state: verdict.state, kept: kept === null ? null : encoded, store, documents };
+}
+
+/** The same from a backup. @throws StoreError BACKUP_DAMAGED */
+export function provenState(backup: Backup, genesis: Genesis): PublishedState {
+  const { entries, checkpoint } = backup.head;
+  const kept = backup.head.kept === null ? null : decodeKept(backup.head.kept);
+  const verdict = provePublished({ kept, entries, checkpoint }, genesis, backup.ledger, authorityDeps);
+  if (!verdict.ok) throw backupDamaged(backup.path, 'head', `does not hold: ${verdict.fault}`);
+  return verdict.state;
+}

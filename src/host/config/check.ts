@@ -1,0 +1,117 @@
+/**
+ * `taad --check-config`: everything that can be said of a configuration without starting, first of all which site's loss stops the
+ * service. Members change after the birth: they are those of the data directory where there is one.
+ */
+
+import { isIPv6, SocketAddress } from 'node:net';
+import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../../store/index.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { membershipOfGenesis, survival, votersOf, type Membership } from '../../verify/members/membership.js';
+import { addressText, type HostPort } from '../../wire/host-port.js';
+import { certificateEnds, endWarnings } from '../keys/certificate-expiry.js';
+import { ConfigError } from './section.js';
+import { readConfig, type NodeConfig } from './index.js';
+import { openCredentials } from '../keys/credentials.js';
+import { unusableFiles } from '../delivery/secrets.js';
+import { operatorMessage } from '../process/failure.js';
+import { readGenesis, requireFits } from './genesis-file.js';
+import { readLeapList } from '../timekeeping/leap-list.js';
+import { noticeConfigWarnings } from './notices.js';
+import { logAtRest, RecoveryError } from '../backup/recover.js';
+
+/** @throws ConfigError and the errors of keys and genesis, each with its remedy */
+export async function checkConfiguration(file: string): Promise<string> {
+  const config = readConfig(file);
+  const { genesis } = readGenesis(config);
+  requireFits(config, genesis);
+  requireDistinctPeers(file, config);
+  const { tls } = openCredentials(config, genesis.genesis);
+  const ends = certificateEnds(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
+  const notice = await engineNotice(config);
+  const list = readLeapList(config.clock.leapSeconds);
+  const { membership, source } = await membersOf(config, genesis.genesis);
+  const voters = votersOf(membership).length;
+  const lines = [
+    `${file}: node ${config.node} of cluster ${genesis.genesis.clusterId}, ${voters} ${voters === 1 ? 'voter' : 'voters'} ${source}`,
+    ...(genesis.genesis.lab
+      ? ['laboratory: certificates carry a test policy and prove nothing outside']
+      : []),
+    ...(notice === null ? [] : [notice]),
+    ...endWarnings(ends),
+    ...noticeConfigWarnings(config.notices),
+    ...unusableFiles(config.notices),
+    survival(membership),
+    `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/**
+ * A node starts with such a list, as it always has, and warns of each peer that it does not reach: one wrong line must not keep a member
+ * down after an upgrade. @throws ConfigError
+ */
+function requireDistinctPeers(file: string, { node, listen, peers }: NodeConfig): void {
+  const members = [{ node, address: listen.peers, clock: listen.peerClock }, ...peers];
+  const twice = peers.find((peer, i) => peers.findIndex((other) => other.node === peer.node) !== i);
+  if (twice !== undefined)
+    throw new ConfigError(`${file}: peers: ${twice.node} is named twice; remove one entry`);
+  for (const key of ['address', 'clock'] as const) {
+    const owners = new Map<string, string>();
+    for (const member of members) {
+      const address = canonicalAddress(member[key]);
+      const other = owners.get(address);
+      if (other !== undefined)
+        throw new ConfigError(
+          `${file}: peers: ${other} and ${member.node} have the same ${key === 'clock' ? 'clock address' : key} ${address}; give each member its own host or port`,
+        );
+      owners.set(address, member.node);
+    }
+  }
+}
+
+/** One spelling for each address: names are not case-sensitive, and IPv6 addresses can be abbreviated. */
+function canonicalAddress({ host, port }: HostPort): string {
+  const canonical = isIPv6(host)
+    ? new SocketAddress({ address: host, family: 'ipv6' }).address
+    : host.toLowerCase();
+  return addressText({ host: canonical, port });
+}
+
+/**
+ * What the start would say of the storage engine. A directory that cannot be read is told with the members.
+ * @throws StoreError when it would be refused
+ */
+async function engineNotice({ dataDirectory, storeEngine }: NodeConfig): Promise<string | null> {
+  const recorded = await recordedEngine(dataDirectory).catch(() => null);
+  return (await chooseEngine({ configured: storeEngine ?? undefined, recorded })).notice;
+}
+
+interface KnownMembers {
+  readonly membership: Membership;
+  /** Who says so. */
+  readonly source: string;
+}
+
+async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis): Promise<KnownMembers> {
+  const born = membershipOfGenesis(genesis);
+  const elsewhere = 'members that were ordered in or out since the birth: taactl node list';
+  try {
+    if ((await recordedEngine(dataDirectory)) === null)
+      return { membership: born, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
+    // The ledger may be larger than everything else on this host: nothing of it is copied for a question.
+    const store = await openForInspection(dataDirectory, 'beside');
+    try {
+      const { authority } = await logAtRest(store, genesis);
+      return { membership: authority.membership().current, source: 'by the log in the data directory' };
+    } finally {
+      await store.close();
+    }
+  } catch (error) {
+    // The node runs, or its directory is damaged: the start says what to do. Here the genesis must do.
+    if (!(error instanceof StoreError) && !(error instanceof RecoveryError)) throw error;
+    return {
+      membership: born,
+      source: `by the genesis; the data directory cannot be read (${operatorMessage(error)}); ${elsewhere}`,
+    };
+  }
+}

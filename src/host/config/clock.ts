@@ -1,0 +1,246 @@
+/** The section `clock` of the configuration: where the time comes from, who watches it, and the clock of the host. */
+
+import type { Stats } from 'node:fs';
+import { isIP } from 'node:net';
+import { MAX_LISTED } from '../../authority/members/node-report.js';
+import {
+  canSteer,
+  checkSources,
+  ClockConfigError,
+  profiles,
+  type ClockSourceOptions,
+  type NtpKey,
+  type NtpSourceOptions,
+  type ProfileName,
+  type SourceRole,
+} from '../../clock/index.js';
+import { fileKinds, NamedFileError, readNamedFile, readNamedText, textOf } from '../../files/named-file.js';
+import { isPrivate } from '../../pki/key-store.js';
+import { endsInNumber, parseHostPort, type HostPort } from '../../wire/host-port.js';
+import type { Section } from './section.js';
+
+export interface HostClockConfig {
+  /** Command interface of the host's chronyd. */
+  readonly chronyd: HostPort;
+  /** Its configuration file. */
+  readonly configuration: string;
+}
+
+export interface ClockConfig {
+  readonly profile: ProfileName;
+  readonly sources: readonly ClockSourceOptions[];
+  /** Floor of the assumed oscillator rate error, parts per billion. */
+  readonly rhoFloorPpb: number;
+  /** The node's leap-seconds.list; null for the table that the program was built with. */
+  readonly leapSeconds: string | null;
+  /** Null in a laboratory that does not ask for it: the clock of its host is nobody's business. */
+  readonly hostClock: HostClockConfig | null;
+  /** Other servers that keep logs: the daily report compares their clocks with the TAA clock. */
+  readonly otherServers: readonly { readonly name: string; readonly address: HostPort }[];
+}
+
+const NTS_PORT = 4460;
+const DEFAULT_CHRONYD: HostPort = { host: '127.0.0.1', port: 323 };
+const DEFAULT_CHRONY_CONF = '/etc/chrony/chrony.conf';
+const roles = ['reference', 'monitor'] as const;
+
+export function readClock(clock: Section, lab: boolean): ClockConfig {
+  clock.allow(['profile', 'sources', 'rhoFloorPpb', 'leapSeconds', 'hostClock', 'otherServers']);
+  const profile = clock.oneOf('profile', ['public-nict', 'leased', 'lab']);
+  if (profile === 'lab' && !lab) {
+    throw clock.error(
+      'profile',
+      'lab is not possible here',
+      'the lab profile polls too often for real servers; it needs lab: true',
+    );
+  }
+  const sources = clock.list('sources').map(readSource);
+  requireUsable(clock, sources);
+  requireOneBudget(clock, profile, sources);
+  requireAddresses(clock, profile, sources);
+  return {
+    profile,
+    sources,
+    rhoFloorPpb: clock.integer('rhoFloorPpb', 2_000, 1_000_000, 15_000),
+    leapSeconds: clock.has('leapSeconds') ? clock.path('leapSeconds') : null,
+    hostClock: readHostClock(clock, lab),
+    otherServers: clock.has('otherServers') ? readOtherServers(clock) : [],
+  };
+}
+
+/** By the words of the clock itself, which would refuse them when it starts. */
+function requireUsable(clock: Section, sources: readonly ClockSourceOptions[]): void {
+  try {
+    checkSources(sources);
+  } catch (error) {
+    throw error instanceof ClockConfigError ? clock.error('sources', error.problem, error.remedy) : error;
+  }
+}
+
+/** Each source has the whole budget of its profile, and NICT asks for no more than that in all. */
+function requireOneBudget(
+  clock: Section,
+  profile: ProfileName,
+  sources: readonly ClockSourceOptions[],
+): void {
+  const asked = sources.filter((source) => 'host' in source && source.role === 'reference');
+  if (profile !== 'public-nict' || asked.length <= 1) return;
+  throw clock.error(
+    'sources',
+    `has ${asked.length} references that are asked by NTP, and together they would ask NICT more often than it allows`,
+    'make one source of them: its name as "address", or all of their addresses as "addresses"',
+  );
+}
+
+/** With too few addresses the clock would be acquiring for ever. How many a name has is known only when the node runs. */
+function requireAddresses(
+  clock: Section,
+  profile: ProfileName,
+  sources: readonly ClockSourceOptions[],
+): void {
+  const needed = profiles[profile].addressesNeeded;
+  const addresses = new Set<string>();
+  for (const source of sources.filter(canSteer)) {
+    if ('nts' in source) continue;
+    const hosts = 'host' in source ? [source.host].flat() : [source.chronyd.address];
+    if (hosts.some((host) => isIP(host) === 0)) return;
+    for (const host of hosts) addresses.add(host);
+  }
+  if (addresses.size >= needed) return;
+  throw clock.error(
+    'sources',
+    `has references at ${addresses.size} address${addresses.size === 1 ? '' : 'es'}, and profile ${profile} serves time only with ${needed}`,
+    'list several servers of UTC(NICT) as its "addresses", or use profile: leased if the one is your own line to it',
+  );
+}
+
+function readHostClock(clock: Section, lab: boolean): HostClockConfig | null {
+  if (!clock.has('hostClock'))
+    return lab ? null : { chronyd: DEFAULT_CHRONYD, configuration: DEFAULT_CHRONY_CONF };
+  const host = clock.section('hostClock').allow(['chronyd', 'configuration']);
+  return {
+    chronyd: host.has('chronyd') ? host.hostPort('chronyd') : DEFAULT_CHRONYD,
+    configuration: host.has('configuration') ? host.path('configuration') : DEFAULT_CHRONY_CONF,
+  };
+}
+
+function readOtherServers(clock: Section): ClockConfig['otherServers'] {
+  const servers = clock.list('otherServers').map((server) => {
+    server.allow(['name', 'address']);
+    return { name: server.text('name'), address: server.hostPort('address') };
+  });
+  if (servers.length <= MAX_LISTED) return servers;
+  throw clock.error(
+    'otherServers',
+    `has ${servers.length} servers, and a report holds ${MAX_LISTED}`,
+    'let another node check the rest',
+  );
+}
+
+function readSource(source: Section): ClockSourceOptions {
+  if (source.has('nts')) return readNts(source);
+  if (source.has('chronyd')) return readChronyd(source);
+  source.allow([
+    'name',
+    'operator',
+    source.has('addresses') ? 'addresses' : 'address',
+    'role',
+    'refid',
+    'key',
+  ]);
+  const { host, port } = source.has('addresses') ? readAddresses(source) : source.hostPort('address');
+  const options: NtpSourceOptions = { ...readName(source), host, port, role: readRole(source) };
+  const refid = source.optionalText('refid');
+  const key = source.has('key') ? readKey(source.section('key')) : null;
+  return { ...options, ...(refid === null ? {} : { refid }), ...(key === null ? {} : { key }) };
+}
+
+/** Several servers that are one source: they are asked in turn and share its budget. */
+function readAddresses(source: Section): { readonly host: readonly string[]; readonly port: number } {
+  const servers = source.texts('addresses').map(parseHostPort);
+  const port = servers[0]?.port ?? 0;
+  const host = servers.flatMap((server) =>
+    server !== null && server.port === port && isIP(server.host) !== 0 ? [server.host] : [],
+  );
+  if (host.length > 0 && host.length === servers.length) return { host, port };
+  throw source.error(
+    'addresses',
+    'must be IP addresses with the same port',
+    'write them as ["192.0.2.1:123", "192.0.2.2:123"]; a name stands alone, as "address"',
+  );
+}
+
+function readName(source: Section): { name: string; operator?: string } {
+  const operator = source.optionalText('operator');
+  return { name: source.text('name'), ...(operator === null ? {} : { operator }) };
+}
+
+const readRole = (source: Section): SourceRole => source.oneOf('role', roles);
+
+function readNts(source: Section): ClockSourceOptions {
+  source.allow(['name', 'operator', 'role', 'nts']);
+  const nts = source.section('nts').allow(['server', 'port', 'ca']);
+  return {
+    ...readName(source),
+    role: readRole(source),
+    nts: {
+      server: readServerName(nts),
+      port: nts.integer('port', 1, 65_535, NTS_PORT),
+      ...(nts.has('ca') ? { ca: readText(nts, 'ca') } : {}),
+    },
+  };
+}
+
+function readChronyd(source: Section): ClockSourceOptions {
+  source.allow(['name', 'chronyd']);
+  const chronyd = source.section('chronyd').allow(['address', 'references']);
+  const { host, port } = chronyd.has('address') ? chronyd.hostPort('address') : DEFAULT_CHRONYD;
+  return {
+    name: source.text('name'),
+    chronyd: {
+      address: host,
+      port,
+      references: chronyd.has('references') ? chronyd.texts('references') : [],
+    },
+  };
+}
+
+/** The certificate of the server is checked against this name, and the system would complete half an address to another one. */
+function readServerName(nts: Section): string {
+  const name = nts.text('server');
+  if (isIP(name) !== 0 || !endsInNumber(name)) return name;
+  throw nts.error('server', `"${name}" is no complete IP address`, 'write the name of the server');
+}
+
+function readText(section: Section, key: string): string {
+  return readOf(section, key, (path) => readNamedText(path, fileKinds.pem));
+}
+
+function readOf(section: Section, key: string, read: (path: string) => string): string {
+  try {
+    return read(section.path(key));
+  } catch (cause) {
+    if (!(cause instanceof NamedFileError)) throw cause;
+    throw section.error(key, `cannot be read: ${cause.message}`, 'check the path and its permissions');
+  }
+}
+
+/** A shared key never stands in the configuration itself: `id`, and a file with 32 or 64 hexadecimal digits. */
+function readKey(section: Section): NtpKey {
+  section.allow(['id', 'file']);
+  const id = section.integer('id', 1, 65_535);
+  const requirePrivate = (found: Stats): void => {
+    if (!isPrivate(found)) throw section.error('file', 'can be read by others', 'run chmod 600 on it');
+  };
+  const digits = readOf(section, 'file', (path) =>
+    textOf(readNamedFile(path, fileKinds.passphrase, requirePrivate)),
+  ).trim();
+  if (!/^([0-9a-fA-F]{32}|[0-9a-fA-F]{64})$/.test(digits)) {
+    throw section.error(
+      'file',
+      'does not hold an AES-CMAC key',
+      'write 32 (AES-128) or 64 (AES-256) hexadecimal digits into it and nothing else',
+    );
+  }
+  return { id, secret: new Uint8Array(Buffer.from(digits, 'hex')) };
+}

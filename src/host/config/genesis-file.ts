@@ -1,0 +1,90 @@
+/** The genesis that a configuration names, and whether the two fit each other: what can be said before anything is started. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { NS_PER_S } from '../../time/types.js';
+import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '../../verify/genesis.js';
+import type { NodeConfig } from './index.js';
+import { ConfigError } from './section.js';
+import { operatorMessage } from '../process/failure.js';
+
+/** From the genesis to the first start of its members. */
+const BIRTH_WITHIN_DAYS = 30;
+
+/** @throws ConfigError when it is missing, damaged or not signed by those it names */
+export function readGenesis(config: NodeConfig): {
+  readonly genesisBytes: Uint8Array;
+  readonly genesis: VerifiedGenesis;
+} {
+  try {
+    const genesisBytes = new Uint8Array(readNamedFile(config.genesis, fileKinds.genesis));
+    return { genesisBytes, genesis: verifyGenesis(genesisBytes, nodeVerifier) };
+  } catch (cause) {
+    if (cause instanceof GenesisError) throw unusableGenesis(config, `: ${operatorMessage(cause)}`, cause);
+    if (!(cause instanceof NamedFileError)) throw cause;
+    throw unusableGenesis(config, ` ${cause.problem}`, cause);
+  }
+}
+
+const unusableGenesis = (config: NodeConfig, problem: string, cause: unknown): ConfigError =>
+  new ConfigError(
+    `the genesis ${config.genesis}${problem}; put the cluster's signed genesis there, as any other node has it (key "genesis")`,
+    { cause },
+  );
+
+/** @throws ConfigError when configuration and genesis do not fit each other */
+export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): void {
+  const names = genesis.members.map(({ id }) => id);
+  if (config.lab && !genesis.lab) {
+    throw new ConfigError(
+      'lab: true does not fit: the genesis says that this cluster is no laboratory; remove "lab"',
+    );
+  }
+  if (names.includes(config.node)) {
+    if (config.join) {
+      throw new ConfigError(
+        `node ${config.node} is named in the genesis and was born with the cluster; remove "join"`,
+      );
+    }
+    // Members come and go after the birth; only then does the genesis say who they are.
+    if (!existsSync(join(config.dataDirectory, 'VERSION'))) {
+      requireFirstPeers(config, names);
+      requireRecent(config, genesis);
+    }
+    return;
+  }
+  if (!config.join) {
+    throw new ConfigError(
+      `node ${config.node} is not a member; the genesis names ${names.join(', ')} (key "node"). For a member that an administrator orders in later (taactl node add), set "join: true"`,
+    );
+  }
+  if (config.peers.length === 0) {
+    throw new ConfigError('there is nobody to join; name members with their addresses in "peers"');
+  }
+}
+
+/**
+ * Where *all* data directories were emptied, nobody is left who knows better: the members would begin a second log under the same
+ * name, and sign it with the same keys.
+ */
+function requireRecent(config: NodeConfig, { createdAt, taiMinusUtc }: Genesis): void {
+  const created = Number(createdAt / NS_PER_S) - taiMinusUtc;
+  if (Date.now() / 1000 - created <= BIRTH_WITHIN_DAYS * 86_400) return;
+  const day = new Date(created * 1000).toISOString().slice(0, 10);
+  throw new ConfigError(
+    `the data directory ${config.dataDirectory} is empty, and the genesis is of ${day}: a cluster begins within ${BIRTH_WITHIN_DAYS} days of it. If this one has run, replace this node (taactl node replace), or put back what was kept if every site lost its data; if it never has, make a new genesis (taactl ca genesis)`,
+  );
+}
+
+function requireFirstPeers(config: NodeConfig, names: readonly string[]): void {
+  for (const name of names) {
+    if (name !== config.node && !config.peers.some((peer) => peer.node === name)) {
+      throw new ConfigError(`member ${name} has no address; add it to "peers"`);
+    }
+  }
+  for (const { node } of config.peers) {
+    if (!names.includes(node)) throw new ConfigError(`peer ${node} is not a member; remove it from "peers"`);
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * The configuration file of `taad`: YAML, every key named here, unknown keys are errors. What could change a verdict
+ * or a record is replicated policy and has no key in this file.
+ */
+
+import { isIPv4 } from 'node:net';
+import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file.js';
+import { readClock, type ClockConfig } from './clock.js';
+import { ConfigError, rootSection, type Section } from './section.js';
+import { readNotices, type NoticeConfig } from './notices.js';
+import type { HostPort } from '../../wire/host-port.js';
+
+/** How much of the consensus log is kept, and how fast a node may catch up. None of it can change a record. */
+export interface StoreUpkeep {
+  /** Entries at the log's end that are not trimmed, unless they take more than 256 MiB. */
+  readonly keepEntries: number;
+  /** Trimmed when this many MiB can go … */
+  readonly trimMiB: number;
+  /** … or after this long, if anything can. Unit: s. */
+  readonly trimSeconds: number;
+  /** The ledger is made durable this often. Unit: s. */
+  readonly syncSeconds: number;
+  /** MiB a second that a node pulls to catch up. */
+  readonly pullMiBPerSecond: number;
+}
+
+export interface NodeConfig {
+  /** Name of this node as in the genesis document. */
+  readonly node: string;
+  readonly dataDirectory: string;
+  /** The signed genesis document; read when the data directory is empty, compared with it otherwise. */
+  readonly genesis: string;
+  readonly storeEngine: 'rocksdb' | 'leveldb' | null;
+  readonly upkeep: StoreUpkeep;
+  readonly keys: {
+    /** Holds tls.key, issuing.key and log.key, mode 0600. */
+    readonly directory: string;
+    /** File that holds the passphrase of the keys; null for unencrypted keys, which only a laboratory may have. */
+    readonly passphraseFile: string | null;
+    /** PEM certificate of the TLS key, followed by authorities below the root, if any. */
+    readonly tlsCertificate: string;
+  };
+  readonly lab: boolean;
+  /** The genesis does not name this node: an administrator orders it in, and it joins with an empty data directory. */
+  readonly join: boolean;
+  readonly listen: {
+    readonly peers: HostPort;
+    readonly clients: HostPort;
+    readonly administration: HostPort;
+    readonly metrics: HostPort | null;
+    /** UDP, for comparing clocks with the peers. Default: host and number of `peers`. */
+    readonly peerClock: HostPort;
+  };
+  readonly peers: readonly {
+    readonly node: string;
+    readonly address: HostPort;
+    /** UDP. Default: host and number of `address`. */
+    readonly clock: HostPort;
+  }[];
+  readonly timing: 'lan' | 'wan';
+  readonly clock: ClockConfig;
+  readonly notices: NoticeConfig;
+}
+
+/**
+ * Reads and checks a configuration file.
+ * @throws ConfigError for a file that cannot be read, an unknown key or an impossible value
+ */
+export function readConfig(file: string): NodeConfig {
+  try {
+    return parseConfig(file, readNamedText(file, fileKinds.configuration));
+  } catch (cause) {
+    if (cause instanceof NamedFileError) throw new ConfigError(cause.message, { cause });
+    throw cause;
+  }
+}
+
+export function parseConfig(file: string, text: string): NodeConfig {
+  const root = rootSection(file, text);
+  root.allow([
+    'node',
+    'dataDirectory',
+    'genesis',
+    'store',
+    'keys',
+    'lab',
+    'join',
+    'listen',
+    'peers',
+    'timing',
+    'clock',
+    'notices',
+  ]);
+  const lab = root.boolean('lab', false);
+  const node = nodeName(root);
+  const config: NodeConfig = {
+    node,
+    dataDirectory: root.path('dataDirectory'),
+    genesis: root.path('genesis'),
+    ...readStore(root.has('store') ? root.section('store') : null),
+    keys: readKeys(root, lab),
+    lab,
+    join: root.boolean('join', false),
+    listen: readListen(root.section('listen')),
+    // All sites can have the same list: nobody is their own peer.
+    peers: root
+      .list('peers')
+      .map(readPeer)
+      .filter((peer) => peer.node !== node),
+    timing: root.oneOf('timing', ['lan', 'wan'], 'lan'),
+    clock: readClock(root.section('clock'), lab),
+    notices: readNotices(root.has('notices') ? root.section('notices') : null),
+  };
+  return config;
+}
+
+function readPeer(peer: Section): NodeConfig['peers'][number] {
+  peer.allow(['node', 'address', 'clock']);
+  const address = peer.hostPort('address');
+  return { node: nodeName(peer), address, clock: peer.has('clock') ? peer.hostPort('clock') : address };
+}
+
+function nodeName(section: Section): string {
+  const name = section.text('node');
+  if (!/^[a-z0-9-]{1,63}$/.test(name)) {
+    throw section.error('node', `"${name}" is not a node name`, 'use 1–63 characters of a–z, 0–9 and -');
+  }
+  return name;
+}
+
+function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'upkeep'> {
+  store?.allow(['engine', 'keepEntries', 'trimMiB', 'trimSeconds', 'syncSeconds', 'pullMiBPerSecond']);
+  const integer = (key: string, min: number, max: number, fallback: number): number =>
+    store?.integer(key, min, max, fallback) ?? fallback;
+  return {
+    storeEngine: store?.has('engine') === true ? store.oneOf('engine', ['rocksdb', 'leveldb']) : null,
+    upkeep: {
+      keepEntries: integer('keepEntries', 16, 100_000_000, 10_240),
+      trimMiB: integer('trimMiB', 1, 1_048_576, 64),
+      trimSeconds: store?.seconds('trimSeconds', 1, 31_536_000, 3600) ?? 3600,
+      syncSeconds: store?.seconds('syncSeconds', 1, 3600, 10) ?? 10,
+      pullMiBPerSecond: integer('pullMiBPerSecond', 1, 4096, 32),
+    },
+  };
+}
+
+function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
+  const keys = root.section('keys');
+  keys.allow(['directory', 'passphraseFile', 'tlsCertificate']);
+  if (!keys.has('passphraseFile') && !lab) {
+    throw keys.error(
+      'passphraseFile',
+      'is missing',
+      'private keys are encrypted unless the cluster is a laboratory (lab: true)',
+    );
+  }
+  return {
+    directory: keys.path('directory'),
+    passphraseFile: keys.has('passphraseFile') ? keys.path('passphraseFile') : null,
+    tlsCertificate: keys.path('tlsCertificate'),
+  };
+}
+
+function readListen(listen: Section): NodeConfig['listen'] {
+  listen.allow(['peers', 'clients', 'administration', 'metrics', 'peerClock']);
+  refuseSharedPorts(listen);
+  const peers = listen.hostPort('peers');
+  return {
+    peers,
+    clients: listen.hostPort('clients'),
+    administration: listen.hostPort('administration'),
+    metrics: listen.has('metrics') ? listen.hostPort('metrics') : null,
+    peerClock: listen.has('peerClock') ? listen.hostPort('peerClock') : peers,
+  };
+}
+
+/** Two listeners on one TCP port: the second would fail only when the node starts. */
+function refuseSharedPorts(listen: Section): void {
+  const taken: (HostPort & { readonly key: string })[] = [];
+  for (const key of ['peers', 'clients', 'administration', 'metrics']) {
+    if (!listen.has(key)) continue;
+    const { host, port } = listen.hostPort(key);
+    if (port === 0) continue; // the system chooses one for each
+    const other = taken.find((before) => before.port === port && overlap(before.host, host));
+    if (other !== undefined) {
+      throw listen.error(key, `the same host and port as listen.${other.key}`, 'give each a port of its own');
+    }
+    taken.push({ key, host, port });
+  }
+}
+
+/** `::` takes the addresses of IPv4 as well. */
+const overlap = (a: string, b: string): boolean =>
+  a === b || [a, b].includes('::') || (isIPv4(a) && isIPv4(b) && [a, b].includes('0.0.0.0'));

@@ -1,0 +1,158 @@
+/** The files that go with the e-mail about a monthly report: its pages, its table, and the report itself with its receipt. */
+
+import { X509Certificate } from 'node:crypto';
+import type { DetachedBody } from '../../audit/types.js';
+import type { SubscriberDetails } from '../../authority/subscribers/details.js';
+import { hexOf } from '../../base/bytes.js';
+import { CborReader } from '../../base/cbor-reader.js';
+import type { Document } from '../../node/environment.js';
+import type { Letter } from '../../node/sessions/notice-renderer.js';
+import type { NodeCore } from '../../node/node.js';
+import type { DeviceNames, ReportNames } from '../../report/rendering/names.js';
+import { asked } from '../../store/index.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { parseIdentity } from '../../verify/identity.js';
+import type { ProvenLeaf } from '../../verify/log/receipt.js';
+import { encodeReportReceipt } from '../../verify/report-receipt.js';
+import { decodeUnits } from '../../verify/moment/units.js';
+import type { Attachment } from './transport.js';
+import { ReportRenderer } from '../reporting/report-renderer.js';
+import type { NamesWanted } from '../reporting/report-worker.js';
+
+type Files = readonly Attachment[] | null;
+
+/** The contacts of a subscriber get theirs at about the same time, and one rendering serves them all. */
+const KEPT_MS = 60_000;
+
+export class ReportMail {
+  readonly #core: NodeCore;
+  readonly #issuer: string;
+  readonly #renderer = new ReportRenderer();
+  readonly #recent = new Map<string, Promise<Files>>();
+  #isClosed = false;
+
+  /** @param issuer name of the Time Assessment Authority on the pages */
+  constructor(core: NodeCore, issuer: string) {
+    this.#core = core;
+    this.#issuer = issuer;
+  }
+
+  /** None for other letters. Null while this node lacks the report or its receipt. Never rejects. */
+  filesOf({ notice, topic }: Letter, to: SubscriberDetails): Promise<Files> {
+    if (topic !== 'reportMade') return Promise.resolve([]);
+    const key = `${notice} ${to.language} ${to.name}`;
+    const known = this.#recent.get(key);
+    if (known !== undefined) return known;
+    // A node that has just caught up may still be fetching the records.
+    const made = this.#make(notice, to).catch(() => null);
+    this.#recent.set(key, made);
+    void made.then((files) =>
+      setTimeout(() => this.#recent.delete(key), files === null ? 0 : KEPT_MS).unref(),
+    );
+    return made;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#renderer.close();
+  }
+
+  async #make(notice: number, to: SubscriberDetails): Promise<Files> {
+    const about = (await this.#record(notice)).uint('about');
+    const behind = await this.#record(about);
+    // Where there is one node only, the notice is all the confirmation there is.
+    const [made, confirmed] =
+      behind.text('type') === 'report' ? [about, notice] : [behind.uint('report'), about];
+    const record = await this.#record(made);
+    const hash = record.bytes('document');
+    const { documents } = this.#core.options.environment;
+    // It was erased: the letter says how else it can be had.
+    if (documents === undefined || !this.#core.authority.register().documents.has(hexOf(hash))) return [];
+    const document = await asked<Document | null>((done) => documents.get(hash, done));
+    const receipt = await this.#receipt(made, confirmed);
+    if (document === null || receipt === null) return null;
+    const title = `report-${record.text('subscriber')}-${record.text('month')}-${record.uint('number')}`;
+    const name = title.replace(/[^\w.-]/g, '_');
+    const pages = await this.#pages(name, document.bytes, to);
+    if (this.#isClosed) return null;
+    return [
+      ...pages,
+      { name: `${name}.cbor`, type: 'application/cbor', bytes: document.bytes },
+      { name: `${name}.cbor.receipt`, type: 'application/cbor', bytes: receipt },
+    ];
+  }
+
+  /** None if they cannot be made: the report itself says it all, and later notices must not wait behind it. */
+  async #pages(name: string, file: Uint8Array, to: SubscriberDetails): Promise<readonly Attachment[]> {
+    try {
+      const namesOf = (wanted: NamesWanted): Promise<ReportNames> => this.#names(wanted, to.name);
+      const { pdf, csv } = await this.#renderer.render({ file, language: to.language }, namesOf);
+      return [
+        { name: `${name}.pdf`, type: 'application/pdf', bytes: pdf },
+        { name: `${name}.csv`, type: 'text/csv; charset=utf-8', bytes: csv },
+      ];
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      const message = `${name} is sent without its pages, which cannot be made here (${why}); taactl report get writes them`;
+      const { notifier } = this.#core.options.environment;
+      if (!this.#isClosed) notifier.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
+      return [];
+    }
+  }
+
+  async #names(wanted: NamesWanted, subscriber: string): Promise<ReportNames> {
+    const devices = new Map<string, DeviceNames>();
+    for (const id of wanted.devices) {
+      const device = this.#core.authority.device(id);
+      if (device === undefined) continue;
+      const body = await this.#body(device.standing?.units ?? null);
+      const units = (body === null ? null : decodeUnits(body)) ?? [];
+      devices.set(id, { name: parseIdentity(device.identity).name, units: units.map(subjectOf) });
+    }
+    const notes = new Map<string, string>();
+    for (const hash of wanted.notes) {
+      const text = await this.#body(hash);
+      if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
+    }
+    return { issuer: this.#issuer, subscriber, devices, notes };
+  }
+
+  /** Null until a published checkpoint holds both records. */
+  async #receipt(report: number, confirmation: number): Promise<Uint8Array | null> {
+    const { authority, ledger, publication } = this.#core;
+    const checkpoint = publication.newest();
+    if (checkpoint === null || checkpoint.size <= confirmation) return null;
+    const proven = async (index: number): Promise<ProvenLeaf> => ({
+      index,
+      leaf: await asked((done) => ledger.leaf(index, done)),
+      path: await asked((done) => ledger.inclusionProof(index, checkpoint.size, done)),
+    });
+    const members = authority.membershipSteps(checkpoint.size);
+    return encodeReportReceipt({
+      checkpoint: checkpoint.note,
+      members: members.length === 0 ? undefined : members,
+      report: await proven(report),
+      confirmation: await proven(confirmation),
+    });
+  }
+
+  async #record(leaf: number): Promise<CborReader> {
+    const bytes = await asked<Uint8Array>((done) => this.#core.ledger.leaf(leaf, done));
+    return new CborReader(recordOf(bytes) ?? new Map(), `leaf ${leaf}`);
+  }
+
+  /** Null if it was erased. */
+  async #body(hash: Uint8Array | null): Promise<Uint8Array | null> {
+    if (hash === null) return null;
+    const { ledger } = this.#core.options.environment.storage;
+    return (await asked<DetachedBody | null>((done) => ledger.readBody(hash, done)))?.bytes ?? null;
+  }
+}
+
+function subjectOf(certificate: Uint8Array): string {
+  try {
+    return new X509Certificate(certificate).subject.replaceAll('\n', ', ');
+  } catch {
+    return 'a certificate whose subject cannot be read';
+  }
+}

@@ -1,0 +1,135 @@
+/** The real environment of a NodeCore: its ground, with the network between the nodes and its other files. */
+
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { statementCodec } from '../authority/audits/statements.js';
+import { nodeSigner } from '../pki/signer.js';
+import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '../raft/timing.js';
+import { durNs, NS_PER_S } from '../time/types.js';
+import { createPeerNetwork } from '../rpc/peers/peers.js';
+import { DocumentFiles } from '../store/index.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { addressText } from '../wire/host-port.js';
+import { NodeCore, type NodeCoreOptions } from '../node/node.js';
+import type { Environment } from '../node/environment.js';
+import { connectClockPeers } from './timekeeping/peers.js';
+import type { StoreUpkeep } from './config/index.js';
+import { issuingFilesIn } from './keys/credentials.js';
+import { KnownCertificatesFile } from './keys/known-certificates.js';
+import { IssuingKeys } from './keys/issuing-keys.js';
+import { Metrics } from './metrics/index.js';
+import { suspectLog } from './node-store.js';
+import { PeerWatch } from './monitors/peers.js';
+import { randomness } from './process/randomness.js';
+import { SpoolFile } from './spool-file.js';
+import { hostMono, hostTimers } from './process/timers.js';
+import type { Ground, GroundOptions } from './bootstrap.js';
+
+export interface WorldOptions extends GroundOptions {
+  readonly version: string;
+  /** The disk failed or an invariant broke: the process must end. */
+  readonly fatal: (error: Error) => void;
+  /** The node was removed from the cluster: a clean stop, and nothing to start again. */
+  readonly removed: (detail: string) => void;
+}
+
+export async function openWorld({ config, notifier }: WorldOptions, ground: Ground) {
+  const { genesis, tls, keys, store, clock, leapList } = ground;
+  const peerWatch = new PeerWatch(() => network.statistics().map(({ peer }) => peer), notifier);
+  const knownCertificates = new KnownCertificatesFile(config.dataDirectory);
+  const network = createPeerNetwork({
+    node: config.node,
+    clusterId: genesis.clusterId,
+    genesisHash: ground.genesisHash,
+    incarnation: store.identity.incarnation,
+    peers: config.peers.map(({ node, address }) => ({ node, ...address })),
+    tls,
+    administration: addressText(config.listen.administration),
+    knownCertificates,
+    onEvent: (event) => peerWatch.happened(event),
+  });
+  const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
+  return {
+    ...ground,
+    knownCertificates,
+    spool: new SpoolFile(join(store.directory.spool, 'records')),
+    documents: await DocumentFiles.open(store.directory.documents),
+    clockPeers: connectClockPeers(network, clock, names),
+    /** The list that is used now; it may be replaced while the node runs. */
+    usedLeapList: () => leapList,
+    network,
+    peerWatch,
+    metrics: new Metrics(),
+    issuingKeys: new IssuingKeys(config, issuingFilesIn(keys), notifier),
+  };
+}
+
+export type World = Awaited<ReturnType<typeof openWorld>>;
+
+export function coreIn(world: World, options: WorldOptions, roleChanged: () => void): NodeCore {
+  const { config, notifier } = options;
+  const { store, spool, clock, keys, issuingKeys } = world;
+  const environment: Environment = {
+    mono: hostMono,
+    random: randomness,
+    timers: hostTimers,
+    transport: world.clockPeers.network,
+    storage: {
+      log: store.log,
+      ledger: store.ledger,
+      witness: store.witness,
+      spool,
+      suspect: store.suspect === null ? null : suspectLog(store.suspect),
+    },
+    signer: {
+      ...nodeSigner(keys.signer('issuing'), keys.signer('log')),
+      issue: (message, done) => issuingKeys.issue(message, done),
+      issuesWith: (issuingKey) => issuingKeys.issuesWith(issuingKey),
+    },
+    documents: world.documents,
+    verifier: nodeVerifier,
+    clockReading: () => clock.reading(),
+    requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
+    releaseClock: (what, number) => clock.release(what, number),
+    releasesOnRecord: (releases) => clock.releasesOnRecord(releases),
+    notifier,
+  };
+  return new NodeCore({
+    environment,
+    genesis: world.genesis,
+    node: config.node,
+    incarnation: store.identity.incarnation,
+    timing: config.timing === 'lan' ? LAN_TIMING : WAN_TIMING,
+    seed: randomBytes(4).readUInt32BE(),
+    version: options.version,
+    lastEnd: world.howItEnded,
+    statements: statementCodec,
+    observer: world.metrics,
+    notices: { leapTable: () => world.usedLeapList(), contact: config.notices.contact },
+    ...upkeepOptions(config.upkeep),
+    hooks: { fatal: options.fatal, removed: options.removed, role: roleChanged },
+  });
+}
+
+export async function closeWorld({ lastEnd }: WorldOptions, world: World): Promise<void> {
+  world.clockPeers.close();
+  world.peerWatch.close();
+  world.network.close();
+  await world.knownCertificates.close();
+  await world.clock.stop();
+  await world.spool.close();
+  await world.documents.close();
+  await world.store.close();
+  await lastEnd.stopped();
+}
+
+const upkeepOptions = (upkeep: StoreUpkeep): Pick<NodeCoreOptions, 'limits' | 'ledgerSync' | 'pullRate'> => ({
+  limits: {
+    ...DEFAULT_LIMITS,
+    trailingEntries: upkeep.keepEntries,
+    trimBytes: upkeep.trimMiB * 1024 * 1024,
+    trimIntervalNs: upkeep.trimSeconds * 1e9,
+  },
+  ledgerSync: durNs(BigInt(upkeep.syncSeconds) * NS_PER_S),
+  pullRate: upkeep.pullMiBPerSecond * 1024 * 1024,
+});

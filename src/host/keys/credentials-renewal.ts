@@ -1,0 +1,211 @@
+/**
+ * Takes up a new TLS certificate, and its key, while the node runs: a few seconds after their files have changed, or at once on SIGHUP.
+ *
+ * The files are read again and again, and their contents compared. That notices whatever people and programs do to them: a rename over
+ * the old one, the exchanged `..data` link of a Kubernetes secret, an editor that writes in place, a share of another machine. Only what
+ * is the same at two looks is taken, and only if certificate and key belong together; until then the node keeps what it has.
+ */
+
+import { createHash } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import type { TlsMaterial } from '../../pki/tls.js';
+import { equalBytes } from '../../base/bytes.js';
+import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { parseCertificate, type Certificate } from '../../base/x509.js';
+import type { Notifier } from '../../node/environment.js';
+import type { NodeConfig } from '../config/index.js';
+import type {
+  CredentialsAnswer,
+  CredentialsQuestion,
+  IssuingAnswer,
+  IssuingQuestion,
+} from './credentials-worker.js';
+import { operatorMessage } from '../process/failure.js';
+
+const LOOK_MS = 5_000;
+/** What was refused is tried again: a certificate may become valid only in some seconds by the clock of this host. */
+const RETRY_MS = 60_000;
+/** No file of a key or certificate is larger; a wrong path may name a disk image. */
+const MAX_BYTES = 1 << 20;
+
+export interface RenewalOptions {
+  readonly config: NodeConfig;
+  readonly genesis: Genesis;
+  /** What the node was started with, and a hash of what the files held just before that was read. */
+  readonly tls: TlsMaterial;
+  readonly contents: string;
+  /** DER key by which the cluster knows this node, if an order names one: peers refuse any other. */
+  readonly registeredKey: () => Uint8Array | null;
+  /** Gives listeners and dials the new credentials. */
+  readonly use: (tls: TlsMaterial) => void;
+  readonly notifier: Notifier;
+  /** Default: a thread with `openCredentials`. */
+  readonly open?: (question: CredentialsQuestion) => Promise<CredentialsAnswer>;
+}
+
+export class CredentialsRenewal {
+  readonly #options: RenewalOptions;
+  #tls: TlsMaterial;
+  #timer: NodeJS.Timeout | null = null;
+  /** Contents that were taken up or refused. */
+  #judged: string;
+  #refusedAt: number | null = null;
+  /** Contents at the last look. */
+  #seen: string | null = null;
+  #lastProblem = '';
+  #work: Promise<void> = Promise.resolve();
+  #closed = false;
+
+  constructor(options: RenewalOptions) {
+    this.#options = options;
+    this.#tls = options.tls;
+    this.#judged = options.contents;
+  }
+
+  /** The credentials in use. */
+  get tls(): TlsMaterial {
+    return this.#tls;
+  }
+
+  /** Looks at the files from now on. */
+  start(): void {
+    const again = (): void => {
+      if (this.#closed) return;
+      this.#timer = setTimeout(() => void this.look().then(again), LOOK_MS);
+      this.#timer.unref();
+    };
+    void this.look().then(again);
+  }
+
+  /** Never rejects. */
+  look(): Promise<void> {
+    return this.#inTurn(async () => {
+      const found = await contentsOf(this.#options.config);
+      const isSettled = found === this.#seen;
+      this.#seen = found;
+      const isDue = this.#refusedAt !== null && performance.now() - this.#refusedAt >= RETRY_MS;
+      if (isSettled && (found !== this.#judged || isDue)) await this.#judge(found, false);
+    });
+  }
+
+  /** On SIGHUP: at once, and the journal says in any case what came of it. Never rejects. */
+  reload(): Promise<void> {
+    return this.#inTurn(async () => this.#judge(await contentsOf(this.#options.config), true));
+  }
+
+  close(): void {
+    this.#closed = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    this.#work = this.#work
+      .then(() => (this.#closed ? undefined : work()))
+      .catch((error: unknown) => this.#refuse(operatorMessage(error), true));
+    return this.#work;
+  }
+
+  async #judge(contents: string, wasAsked: boolean): Promise<void> {
+    const { config, genesis, open = openAside } = this.#options;
+    const answer = await open({ config, genesis });
+    // Whoever wrote meanwhile is not ready yet.
+    if (this.#closed || (!wasAsked && (await contentsOf(this.#options.config)) !== contents)) return;
+    this.#judged = contents;
+    this.#refusedAt = null;
+    const problem = 'problem' in answer ? answer.problem : this.#problemWith(answer.tls);
+    if (problem !== null) this.#refuse(problem, wasAsked);
+    else if ('tls' in answer) this.#take(answer.tls, wasAsked);
+  }
+
+  #problemWith(tls: TlsMaterial): string | null {
+    const { config, registeredKey } = this.#options;
+    const [next, present] = [leafOf(tls), leafOf(this.#tls)];
+    const file = config.keys.tlsCertificate;
+    if (next.notAfter < nowSeconds() && next.notAfter < present.notAfter)
+      return `the certificate in ${file} ended at ${posixLabel(next.notAfter)}`;
+    const registered = registeredKey();
+    if (registered !== null && !equalBytes(registered, next.spki))
+      return `the certificate in ${file} is over another key than the one with which ${config.node} was added to the cluster, and no peer would accept it; issue one over that key, or replace the node (taactl node replace)`;
+    return null;
+  }
+
+  #refuse(problem: string, wasAsked: boolean): void {
+    this.#refusedAt = performance.now();
+    if (!wasAsked && problem === this.#lastProblem) return;
+    this.#lastProblem = problem;
+    const { notAfter } = leafOf(this.#tls);
+    this.#options.notifier.notify({
+      severity: 'warning',
+      code: 'CERTIFICATE_NOT_RENEWED',
+      message: `${problem}. The node goes on with the certificate that it has, valid until ${posixLabel(notAfter)}`,
+    });
+  }
+
+  #take(tls: TlsMaterial, wasAsked: boolean): void {
+    const { config, notifier, use } = this.#options;
+    this.#lastProblem = '';
+    const until = posixLabel(leafOf(tls).notAfter);
+    if (isSame(tls, this.#tls)) {
+      if (wasAsked)
+        notifier.notify({
+          severity: 'info',
+          code: 'NOTHING_RELOADED',
+          message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to take up other changed files`,
+        });
+      return;
+    }
+    this.#tls = tls;
+    use(tls);
+    notifier.notify({
+      severity: 'info',
+      code: 'CERTIFICATE_RENEWED',
+      message: `${config.node} took up the TLS certificate in ${config.keys.tlsCertificate}, valid until ${until}`,
+    });
+  }
+}
+
+const nowSeconds = (): PosixSeconds => Date.now() / 1000;
+
+const leafOf = ({ chain }: TlsMaterial): Certificate => parseCertificate(chain[0] ?? new Uint8Array(0));
+
+const isSame = (a: TlsMaterial, b: TlsMaterial): boolean =>
+  a.key === b.key &&
+  a.chain.length === b.chain.length &&
+  a.chain.every((der, i) => equalBytes(der, b.chain[i] ?? new Uint8Array(0)));
+
+/** A hash of what certificate, key and passphrase file hold now, or of why they cannot be read. */
+export const contentsOf = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
+  fingerprintOf([keys.tlsCertificate, join(keys.directory, 'tls.key'), keys.passphraseFile]);
+
+/** A hash of what these files hold now, or of why they cannot be read. */
+export async function fingerprintOf(files: readonly (string | null)[]): Promise<string> {
+  const hash = createHash('sha256');
+  for (const file of files) {
+    if (file === null) continue;
+    try {
+      const { size } = await stat(file);
+      hash.update(size > MAX_BYTES ? `${size} bytes` : await readFile(file));
+    } catch (error) {
+      hash.update((error as Error).message);
+    }
+    hash.update('\0');
+  }
+  return hash.digest('hex');
+}
+
+/** Reads keys in a thread of its own. */
+export function openAside(question: CredentialsQuestion): Promise<CredentialsAnswer>;
+export function openAside(question: IssuingQuestion): Promise<IssuingAnswer>;
+export function openAside(
+  question: CredentialsQuestion | IssuingQuestion,
+): Promise<CredentialsAnswer | IssuingAnswer> {
+  return new Promise((resolve) => {
+    const worker = new Worker(new URL('./credentials-worker.js', import.meta.url), { workerData: question });
+    worker.once('message', resolve);
+    worker.once('error', (error) => resolve({ problem: error.message }));
+    worker.once('exit', () => resolve({ problem: 'the thread that reads the keys ended' }));
+  });
+}

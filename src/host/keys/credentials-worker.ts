@@ -1,0 +1,36 @@
+/**
+ * Reads and checks the credentials of a running node in a thread of its own: to decrypt three keys takes most of a second, in which a
+ * leader would lose its followers.
+ */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import type { TlsMaterial } from '../../pki/tls.js';
+import type { Genesis } from '../../verify/genesis.js';
+import type { NodeConfig } from '../config/index.js';
+import { issuingFilesIn, openCredentials, openKeys, type IssuingFiles } from './credentials.js';
+import { operatorMessage } from '../process/failure.js';
+
+export interface CredentialsQuestion {
+  readonly config: NodeConfig;
+  readonly genesis: Genesis;
+}
+
+export type CredentialsAnswer = { readonly tls: TlsMaterial } | { readonly problem: string };
+
+/** Only the issuing keys. */
+export interface IssuingQuestion {
+  readonly issuingOf: NodeConfig;
+}
+
+export type IssuingAnswer = IssuingFiles | { readonly problem: string };
+
+function answer(question: CredentialsQuestion | IssuingQuestion): CredentialsAnswer | IssuingAnswer {
+  try {
+    if ('issuingOf' in question) return issuingFilesIn(openKeys(question.issuingOf));
+    return { tls: openCredentials(question.config, question.genesis).tls };
+  } catch (error) {
+    return { problem: operatorMessage(error) };
+  }
+}
+
+parentPort?.postMessage(answer(workerData as CredentialsQuestion | IssuingQuestion));

@@ -1,0 +1,154 @@
+/**
+ * The keys and the TLS certificate that the configuration names, checked before anything starts: against each other,
+ * against the clock of this host, and against what the genesis says of this member. A node with the wrong ones would
+ * run, be refused by every peer, and sign what nobody accepts.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ownChain } from '../../files/certificate-chain.js';
+import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
+import { certificatesOf, insteadOf } from '../../pki/foreign-files.js';
+import { openKeyDirectory, readPassphrase, type KeyStore } from '../../pki/key-store.js';
+import { rawEd25519 } from '../../pki/signer.js';
+import type { TlsMaterial } from '../../pki/tls.js';
+import { checkMemberChain } from '../../rpc/peers/member-certificates.js';
+import { equalBytes } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Genesis, GenesisMember } from '../../verify/genesis.js';
+import { formatIdentity } from '../../verify/identity.js';
+import { peerOf } from '../../verify/peer.js';
+import { CertificateError, checkChain, parseCertificate } from '../../base/x509.js';
+import type { NodeConfig } from '../config/index.js';
+import { operatorMessage } from '../process/failure.js';
+
+export type CredentialErrorCode = 'TLS_CERTIFICATE_UNUSABLE' | 'KEY_NOT_OF_MEMBER';
+
+export class CredentialError extends Error {
+  override readonly name = 'CredentialError';
+  readonly code: CredentialErrorCode;
+
+  constructor(code: CredentialErrorCode, message: string, cause?: unknown) {
+    super(message, cause === undefined ? undefined : { cause });
+    this.code = code;
+  }
+}
+
+/** Private keys in PKCS#8 PEM, as a thread can hand them over. */
+export interface IssuingFiles {
+  readonly present: string;
+  /** Null: none waits. */
+  readonly next: string | null;
+  /** Why the file of the next one cannot be used, or null. */
+  readonly unusable: string | null;
+}
+
+/** @throws KeyFileError, KeyProtectionError if the present one cannot be opened */
+export function issuingFilesIn(keys: KeyStore): IssuingFiles {
+  const present = keys.tlsKey('issuing');
+  if (!keys.has('issuing.next')) return { present, next: null, unusable: null };
+  try {
+    return { present, next: keys.tlsKey('issuing.next'), unusable: null };
+  } catch (error) {
+    return { present, next: null, unusable: operatorMessage(error) };
+  }
+}
+
+export interface NodeCredentials {
+  readonly keys: KeyStore;
+  readonly tls: TlsMaterial;
+}
+
+/** @throws CredentialError, KeyFileError, KeyProtectionError */
+export function openCredentials(config: NodeConfig, genesis: Genesis): NodeCredentials {
+  const { directory, tlsCertificate } = config.keys;
+  const keys = openKeys(config);
+  const hasRun = existsSync(join(config.dataDirectory, 'VERSION'));
+  // The keys of one that joins later are compared when it finds itself in the log.
+  const member = genesis.members.find(({ id }) => id === config.node);
+  if (member !== undefined) requireKeysOf(member, keys, directory, hasRun);
+  const found = readCertificates(tlsCertificate);
+  const chain = ownChain(found, keys.signer('tls').spki) ?? found;
+  const identity = formatIdentity({ clusterId: genesis.clusterId, role: 'node', name: config.node });
+  // The peers of a node that has run know its key: if its certificate only ran out, it starts again, with an alarm (./certificate-expiry.ts).
+  requireUsable(tlsCertificate, chain, keys, genesis, identity, hasRun);
+  return { keys, tls: { chain, key: keys.tlsKey('tls'), trustAnchors: genesis.trustAnchors } };
+}
+
+/** @throws KeyFileError */
+export function openKeys({ keys: { directory, passphraseFile } }: Pick<NodeConfig, 'keys'>): KeyStore {
+  const passphrase = passphraseFile === null ? null : readPassphrase(passphraseFile);
+  return openKeyDirectory({ directory, passphrase });
+}
+
+/** @param hasRun then it may have got another issuing key by an order, which its log tells */
+function requireKeysOf(member: GenesisMember, keys: KeyStore, directory: string, hasRun: boolean): void {
+  const wrong = [
+    ...(hasRun || equalBytes(keys.signer('issuing').spki, member.issuingKey) ? [] : ['issuing.key']),
+    ...(equalBytes(rawEd25519(keys.signer('log').spki), member.logKey) ? [] : ['log.key']),
+  ];
+  if (wrong.length === 0) return;
+  throw new CredentialError(
+    'KEY_NOT_OF_MEMBER',
+    `${wrong.join(' and ')} in ${directory} are not the keys that the genesis names for ${member.id}; configure the genesis of this cluster, or the key directory of this node`,
+  );
+}
+
+function readCertificates(file: string): readonly Uint8Array[] {
+  try {
+    const bytes = readNamedFile(file, fileKinds.pem);
+    const found = certificatesOf(bytes);
+    if (found.length === 0) throw unusable(file, insteadOf('certificate', file, bytes));
+    return found;
+  } catch (cause) {
+    throw cause instanceof NamedFileError ? unusable(file, `${cause.problem} (${cause.code})`, cause) : cause;
+  }
+}
+
+function requireUsable(
+  file: string,
+  chain: readonly Uint8Array[],
+  keys: KeyStore,
+  genesis: Genesis,
+  identity: string,
+  mayHaveEnded: boolean,
+): void {
+  const at = Math.floor(Date.now() / 1000);
+  let uri: string;
+  let spki: Uint8Array;
+  try {
+    const peer = peerOf(chain[0] as Uint8Array, 'server');
+    // A node also dials its peers.
+    peerOf(chain[0] as Uint8Array, 'client');
+    const leaf = peer.certificate;
+    const intermediates = chain.slice(1).map(parseCertificate);
+    const trustAnchors = genesis.trustAnchors.map(parseCertificate);
+    const path = { leaf, intermediates, trustAnchors, keyUsage: 'digitalSignature' } as const;
+    try {
+      checkChain({ ...path, at }, nodeVerifier);
+    } catch (error) {
+      const hasEnded = error instanceof CertificateError && error.code === 'EXPIRED';
+      if (!hasEnded || !mayHaveEnded) throw error;
+      checkMemberChain(path);
+    }
+    uri = peer.uri;
+    spki = leaf.spki;
+  } catch (cause) {
+    throw unusable(file, (cause as Error).message, cause);
+  }
+  if (uri !== identity) throw unusable(file, `is the certificate of ${uri}, not of ${identity}`);
+  if (!equalBytes(spki, keys.signer('tls').spki)) throw unusable(file, 'does not belong to the key tls.key');
+}
+
+/** More often the host's clock is wrong than the certificate, and another certificate would not help then. */
+const clockFirst = (cause: unknown): string =>
+  cause instanceof CertificateError && ['NOT_YET_VALID', 'EXPIRED'].includes(cause.code)
+    ? 'check the clock of this host first; if it is right, '
+    : '';
+
+const unusable = (file: string, problem: string, cause?: unknown): CredentialError =>
+  new CredentialError(
+    'TLS_CERTIFICATE_UNUSABLE',
+    `${file} (key "keys.tlsCertificate"): ${problem}; ${clockFirst(cause)}put a certificate there that the cluster's authority issues for tls.key (taactl ca issue)`,
+    cause,
+  );

@@ -1,0 +1,174 @@
+/**
+ * The issuing keys of a running node. A new one waits beside the present one, as `issuing.next.key`, until an order puts it in force: from
+ * that entry on the node signs with it, without a restart. Then its file takes the place of the old one, which is destroyed, and the
+ * node has on record that it has no copy any more.
+ */
+
+import { createPrivateKey } from 'node:crypto';
+import { join } from 'node:path';
+import { equalBytes } from '../../base/bytes.js';
+import type { Notifier, NodeSigner } from '../../node/environment.js';
+import { destroySpentKey, succeedKeyFile } from '../../pki/key-store.js';
+import { softwareSigner, type SignDone, type Signer } from '../../pki/signer.js';
+import { keyDigest } from '../../authority/members/revoked-keys.js';
+import type { IssuingFiles } from './credentials.js';
+import type { IssuingAnswer } from './credentials-worker.js';
+import { fingerprintOf, openAside } from './credentials-renewal.js';
+import type { NodeConfig } from '../config/index.js';
+import { operatorMessage } from '../process/failure.js';
+
+const LOOK_MS = 5_000;
+const DAY_MS = 86_400_000;
+
+/** What the log says of this node's issuing keys. */
+export interface OrderedKeys {
+  /** DER SubjectPublicKeyInfo; null while this node is no member. */
+  readonly inForce: () => Uint8Array | null;
+  /** SHA-256, hexadecimal, of those whose destruction is not on record. */
+  readonly toDestroy: () => readonly string[];
+  readonly destroyed: (key: Uint8Array, done: () => void) => void;
+}
+
+export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
+  readonly #config: Pick<NodeConfig, 'keys'>;
+  readonly #notifier: Notifier;
+  readonly #open: () => Promise<IssuingAnswer>;
+  #present: Signer;
+  #next: Signer | null;
+  /** The one before, until the certificates that are being signed with it are done. */
+  #former: Signer | null = null;
+  #ordered: OrderedKeys | null = null;
+  #timer: NodeJS.Timeout | null = null;
+  /** What the files held when they were opened last, and at the last look. */
+  #judged = '';
+  #seen: string | null = null;
+  #told = { message: '', at: -Infinity };
+  #isSaying = false;
+
+  constructor(
+    config: NodeConfig,
+    files: IssuingFiles,
+    notifier: Notifier,
+    open = (): Promise<IssuingAnswer> => openAside({ issuingOf: config }),
+  ) {
+    this.#config = config;
+    this.#notifier = notifier;
+    this.#open = open;
+    this.#present = signerOf(files.present);
+    this.#next = files.next === null ? null : signerOf(files.next);
+    if (files.unusable !== null) this.#warn(files.unusable);
+  }
+
+  issue(message: Uint8Array, done: SignDone): void {
+    const signer = this.#inForce();
+    if (signer === undefined) done(new Error('the issuing key that is in force is not in the key directory'));
+    else signer.sign(message, done);
+  }
+
+  issuesWith(issuingKey: Uint8Array): boolean {
+    return this.#held().some(({ spki }) => equalBytes(spki, issuingKey));
+  }
+
+  #held(): readonly Signer[] {
+    return [this.#present, this.#next, this.#former].filter((signer) => signer !== null);
+  }
+
+  #inForce(): Signer | undefined {
+    const ordered = this.#ordered?.inForce() ?? null;
+    return ordered === null ? this.#present : this.#held().find(({ spki }) => equalBytes(spki, ordered));
+  }
+
+  /** Looks at the files, and follows the orders, from now on. */
+  start(ordered: OrderedKeys): void {
+    this.#ordered = ordered;
+    const again = (): void => {
+      this.#timer = setTimeout(() => void this.look().then(again), LOOK_MS);
+      this.#timer.unref();
+    };
+    again();
+  }
+
+  close(): void {
+    this.#ordered = null;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  /** Never rejects. */
+  async look(): Promise<void> {
+    try {
+      const { directory, passphraseFile } = this.#config.keys;
+      const files = ['issuing.key', 'issuing.next.key'].map((name) => join(directory, name));
+      const found = await fingerprintOf([...files, passphraseFile]);
+      const isSettled = found === this.#seen;
+      this.#seen = found;
+      // Whoever is writing is not ready yet.
+      if (isSettled && found !== this.#judged) {
+        this.#judged = found;
+        this.#take(await this.#open());
+      }
+      if (isSettled) this.#settle();
+    } catch (error) {
+      this.#warn(operatorMessage(error));
+    }
+  }
+
+  #take(files: IssuingAnswer): void {
+    if ('problem' in files) {
+      this.#warn(files.problem);
+      return;
+    }
+    const present = signerOf(files.present);
+    if (!equalBytes(present.spki, this.#present.spki)) this.#former = this.#present;
+    this.#present = present;
+    this.#next = files.next === null ? null : signerOf(files.next);
+    if (files.unusable !== null) this.#warn(files.unusable);
+  }
+
+  /** The next key takes the place of the present one once it is in force; and what is not here any more is said to be destroyed. */
+  #settle(): void {
+    const ordered = this.#ordered;
+    const inForce = ordered?.inForce() ?? null;
+    if (ordered === null || inForce === null) return;
+    if (this.#next !== null && equalBytes(this.#next.spki, inForce)) this.#succeed(this.#next);
+    const digests = [this.#present, this.#next].flatMap((key) => (key === null ? [] : [keyDigest(key.spki)]));
+    const gone = ordered.toDestroy().find((digest) => !digests.includes(digest));
+    if (gone === undefined || this.#isSaying) return;
+    destroySpentKey(this.#config.keys.directory, 'issuing');
+    this.#isSaying = true;
+    ordered.destroyed(new Uint8Array(Buffer.from(gone, 'hex')), () => {
+      this.#isSaying = false;
+    });
+  }
+
+  #succeed(next: Signer): void {
+    const { directory } = this.#config.keys;
+    try {
+      succeedKeyFile(directory, 'issuing', 'issuing.next');
+    } catch (error) {
+      const [from, to] = ['issuing.next.key', 'issuing.key'].map((name) => join(directory, name));
+      this.#warn(
+        `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files: mv ${from} ${to}`,
+      );
+      return;
+    }
+    this.#former = null;
+    this.#present = next;
+    this.#next = null;
+    this.#notifier.notify({
+      severity: 'info',
+      code: 'ISSUING_KEY_REPLACED',
+      message:
+        'the new issuing key is in force, and the file of the old one was destroyed; destroy its copies, too',
+    });
+  }
+
+  /** Once a day, while it stays the same. */
+  #warn(message: string): void {
+    const now = performance.now();
+    if (message === this.#told.message && now - this.#told.at < DAY_MS) return;
+    this.#told = { message, at: now };
+    this.#notifier.notify({ severity: 'warning', code: 'ISSUING_KEY_NOT_REPLACED', message });
+  }
+}
+
+const signerOf = (pem: string): Signer => softwareSigner(createPrivateKey(pem));

@@ -1,0 +1,49 @@
+/**
+ * The newest certificate that each peer showed while it was valid (src/rpc/peers/member-certificates.ts), in one PEM file of the data directory.
+ * A file that is lost or damaged is begun anew: then peers whose certificates have ended are refused until they show a new one.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomically } from '../../files/atomic-file.js';
+import { encodePem, pemContents } from '../../pki/pem.js';
+import type { KnownCertificates } from '../../rpc/peers/member-certificates.js';
+import { peerOf } from '../../verify/peer.js';
+
+export class KnownCertificatesFile implements KnownCertificates {
+  readonly #path: string;
+  readonly #known: Map<string, Uint8Array>;
+  #written: Promise<void> = Promise.resolve();
+
+  constructor(dataDirectory: string) {
+    this.#path = join(dataDirectory, 'peer-certificates.pem');
+    this.#known = read(this.#path);
+  }
+
+  of(member: string): Uint8Array | null {
+    return this.#known.get(member) ?? null;
+  }
+
+  keep(member: string, certificate: Uint8Array): void {
+    this.#known.set(member, certificate);
+    const text = [...this.#known.values()].map((der) => encodePem('CERTIFICATE', der)).join('');
+    // On a full disk the node has other worries, and says so.
+    this.#written = this.#written
+      .then(() => writeFileAtomically(this.#path, Buffer.from(text)))
+      .catch(() => undefined);
+  }
+
+  /** Resolves when everything is written that was kept. */
+  close(): Promise<void> {
+    return this.#written;
+  }
+}
+
+function read(path: string): Map<string, Uint8Array> {
+  try {
+    const certificates = pemContents(readFileSync(path, 'utf8'), 'CERTIFICATE');
+    return new Map(certificates.map((der) => [peerOf(der, 'client').identity.name, der]));
+  } catch {
+    return new Map();
+  }
+}

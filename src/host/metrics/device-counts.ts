@@ -1,0 +1,62 @@
+/** How many TSAs may issue, as the log says, and why the others may not. */
+
+import type { Authority } from '../../authority/api.js';
+import type { Device } from '../../authority/model.js';
+import type { LastResults } from '../../rpc/backend.js';
+
+/**
+ * `certified`: the lease of its last certificate runs. `expired`: it has run out. `failed`: the last audit found the clock wrong. `stopped`:
+ * by an order, or without a key that is not suspended. `new`: never audited.
+ */
+export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;
+type DeviceState = (typeof deviceStates)[number];
+
+export interface DeviceCounts {
+  readonly states: Readonly<Record<DeviceState, number>>;
+  /** Age of the oldest certificate whose lease runs. Unit: ns. Null if there is none. */
+  readonly oldestCertificate: bigint | null;
+}
+
+type Known = Pick<Authority, 'devices' | 'audit'>;
+
+/** @param now TAI, ns */
+export function countDevices(authority: Known, now: bigint): DeviceCounts {
+  const states = { certified: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
+  let oldestCertificate: bigint | null = null;
+  for (const device of authority.devices()) {
+    const { state, age } = standingOf(authority, device, now);
+    states[state]++;
+    if (state === 'certified' && (oldestCertificate === null || age > oldestCertificate))
+      oldestCertificate = age;
+  }
+  return { states, oldestCertificate };
+}
+
+function standingOf(
+  authority: Known,
+  device: Device,
+  now: bigint,
+): { readonly state: DeviceState; readonly age: bigint } {
+  const without = (state: DeviceState) => ({ state, age: 0n });
+  if (device.stop !== null || device.credentials.every(({ suspended }) => suspended))
+    return without('stopped');
+  if (device.lastSequence === 0) return without('new');
+  const { certified, failed } = lastResultsOf(authority, device);
+  if (failed || certified === null) return without(failed ? 'failed' : 'expired');
+  const age = now - certified.at;
+  return { state: age <= certified.lease ? 'certified' : 'expired', age };
+}
+
+export function lastResultsOf(authority: Known, { id, lastSequence }: Device): LastResults {
+  let failed = false;
+  for (let sequence = lastSequence; sequence > 0; sequence--) {
+    const audit = authority.audit(id, sequence);
+    // The cluster remembers more audits than a lease is long.
+    if (audit === undefined) break;
+    const { outcome, deadline, policy } = audit;
+    if (outcome?.kind === 'certified')
+      return { certified: { sequence, at: deadline - policy.voidAfter, lease: policy.lease }, failed };
+    failed ||= outcome?.kind === 'failed';
+  }
+  return { certified: null, failed };
+}

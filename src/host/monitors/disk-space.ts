@@ -1,0 +1,95 @@
+/**
+ * Free space on the volume of the data directory. The ledger only grows, at the same rate on every node: disks of one size are full at all
+ * sites within hours of each other, and a node that cannot write ends. So the operator is warned every day, long before.
+ *
+ * And what the disk could not read: where a copy helps or nothing is needed of it, a node goes on, and the disk fails further.
+ */
+
+import { statfs } from 'node:fs/promises';
+import type { Notifier } from '../../node/environment.js';
+
+const GIB = 2 ** 30;
+/** Below either of them it is time to act. */
+const LOW = { share: 0.1, bytes: 4 * GIB } as const;
+const LOOK_MS = 60_000;
+const LOOKS_A_DAY = (24 * 3_600_000) / LOOK_MS;
+
+/** Unit: bytes. */
+export interface DiskSpace {
+  /** What this process may still write. */
+  readonly free: number;
+  readonly total: number;
+}
+
+export async function diskSpace(directory: string): Promise<DiskSpace> {
+  const { bavail, blocks, bsize } = await statfs(directory);
+  return { free: bavail * bsize, total: blocks * bsize };
+}
+
+/** A sentence with the remedy when little is left. */
+export function spaceWarnings({ free, total }: DiskSpace): readonly string[] {
+  if (free >= LOW.bytes && free >= total * LOW.share) return [];
+  const left = `${(free / GIB).toFixed(1)} GiB of ${(total / GIB).toFixed(1)} GiB`;
+  return [
+    `only ${left} are free on the volume of the data directory: enlarge it, or remove what else is on it; look at the other nodes, too, their disks fill alike`,
+  ];
+}
+
+const readWarning = (what: string): string =>
+  `${what}: check the disk (kernel log, SMART), and move the node to another one before it loses more`;
+
+/** Checks every minute; warns when little is left, and again every day. What cannot be read is told once. */
+export class DiskWatch {
+  readonly #read: () => Promise<DiskSpace>;
+  readonly #unreadable: () => readonly string[];
+  readonly #notifier: Notifier;
+  readonly #timer: NodeJS.Timeout;
+  #space: DiskSpace | null = null;
+  /** Checks to skip before the next warning. */
+  #quiet = 0;
+  readonly #told = new Set<string>();
+
+  constructor(read: () => Promise<DiskSpace>, unreadable: () => readonly string[], notifier: Notifier) {
+    this.#read = read;
+    this.#unreadable = unreadable;
+    this.#notifier = notifier;
+    this.#timer = setInterval(() => void this.look(), LOOK_MS);
+    void this.look();
+  }
+
+  /** Null while it is not known. */
+  get space(): DiskSpace | null {
+    return this.#space;
+  }
+
+  get warnings(): readonly string[] {
+    return [...this.#spaceWarnings, ...this.#unreadable().map(readWarning)];
+  }
+
+  get #spaceWarnings(): readonly string[] {
+    return this.#space === null ? [] : spaceWarnings(this.#space);
+  }
+
+  async look(): Promise<void> {
+    // A volume that does not say it is no reason to end; the metric is missing then.
+    this.#space = await this.#read().catch(() => null);
+    this.#tellUnreadable();
+    if (this.#quiet > 0) this.#quiet--;
+    if (this.#quiet > 0 || this.#spaceWarnings.length === 0) return;
+    this.#quiet = LOOKS_A_DAY;
+    for (const message of this.#spaceWarnings)
+      this.#notifier.notify({ severity: 'warning', code: 'DISK_SPACE', message });
+  }
+
+  #tellUnreadable(): void {
+    for (const what of this.#unreadable()) {
+      if (this.#told.has(what)) continue;
+      this.#told.add(what);
+      this.#notifier.notify({ severity: 'warning', code: 'STORAGE_READ_FAILED', message: readWarning(what) });
+    }
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}

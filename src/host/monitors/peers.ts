@@ -1,0 +1,92 @@
+/**
+ * Reports members from which this node receives nothing, and why. As long as both reach the leader, nothing else shows that two nodes are
+ * cut off from each other; when the leader's site is lost, they cannot form a majority. Only the dialling side learns why it is refused.
+ */
+
+import type { PeerEvent } from '../../rpc/peers/peers.js';
+import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
+import type { Notifier } from '../../node/environment.js';
+
+const LOOK_MS = 10_000;
+/** A restarted node is back before that. */
+const PATIENCE_MS = 60_000;
+
+interface Lost {
+  readonly since: number;
+  readonly why: string;
+  readonly told: boolean;
+}
+
+export class PeerWatch {
+  readonly #members: () => readonly string[];
+  readonly #notifier: Notifier;
+  readonly #now: () => number;
+  readonly #timer: NodeJS.Timeout;
+  readonly #lost = new Map<string, Lost>();
+  /** When the certificates ended of which was told, by peer. */
+  readonly #ended = new Map<string, PosixSeconds>();
+
+  /** @param members whom this node dials; removed ones are forgotten */
+  constructor(members: () => readonly string[], notifier: Notifier, now = (): number => performance.now()) {
+    this.#members = members;
+    this.#notifier = notifier;
+    this.#now = now;
+    this.#timer = setInterval(() => this.look(), LOOK_MS);
+  }
+
+  get warnings(): readonly string[] {
+    return [...this.#lost].filter(([, { told }]) => told).map(([peer, { why }]) => warning(peer, why));
+  }
+
+  /** Only the control lane counts, on which a dead connection is noticed first. */
+  happened(event: PeerEvent): void {
+    if (event.lane !== 'control') return;
+    const { peer } = event;
+    if (event.kind === 'subscribed') {
+      if (event.expired !== null) this.#tellOfEnd(peer, event.expired);
+      return;
+    }
+    const before = this.#lost.get(peer);
+    if (event.kind === 'lost') {
+      const { since = this.#now(), told = false } = before ?? {};
+      this.#lost.set(peer, { since, told, why: event.error.message });
+      return;
+    }
+    this.#lost.delete(peer);
+    if (before?.told === true)
+      this.#notifier.notify({
+        severity: 'info',
+        code: 'PEER_UNREACHABLE',
+        message: `${peer} is heard again`,
+      });
+  }
+
+  /** Its own alarms may reach nobody: clients and people cannot connect to it any more. */
+  #tellOfEnd(peer: string, ended: PosixSeconds): void {
+    if (this.#ended.get(peer) === ended) return;
+    this.#ended.set(peer, ended);
+    this.#notifier.notify({
+      severity: 'alarm',
+      code: 'CERTIFICATE_ENDS',
+      message: `the TLS certificate of ${peer} ended at ${posixLabel(ended)}: it remains a member by its key, but TSAs and people can no longer connect to it; put a new certificate in its place`,
+    });
+  }
+
+  look(): void {
+    const members = new Set(this.#members());
+    for (const [peer, lost] of this.#lost) {
+      if (!members.has(peer)) this.#lost.delete(peer);
+      else if (!lost.told && this.#now() - lost.since >= PATIENCE_MS) {
+        this.#lost.set(peer, { ...lost, told: true });
+        const message = warning(peer, lost.why);
+        this.#notifier.notify({ severity: 'warning', code: 'PEER_UNREACHABLE', message });
+      }
+    }
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}
+
+const warning = (peer: string, why: string): string => `nothing is heard from ${peer}: ${why}`;

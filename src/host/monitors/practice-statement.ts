@@ -1,0 +1,207 @@
+/**
+ * Everybody must be able to read the TAA policy at any time, and it must say what is in force. Apply sees neither files nor web servers,
+ * so each node looks: at the version in the register, at the values that it states, and at the page that its address serves.
+ */
+
+import { ALONE } from '../../authority/approval/approvals.js';
+import type { Authority } from '../../authority/api.js';
+import type { ExaminedPractice } from '../../authority/members/node-report.js';
+import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
+import { practiceEntry } from '../../authority/entries/register.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { Document, DocumentStore, Notifier } from '../../node/environment.js';
+import { knownMembers } from '../../node/membership/reconciler.js';
+import { outdatedIn, type Terms } from '../../practice/terms.js';
+import { decodeVersion, isComplete, type RegisteredVersion } from '../../practice/version.js';
+import type { Entry } from '../../register/entry.js';
+import { asked } from '../../store/index.js';
+import { httpExchange } from '../delivery/http-client.js';
+import { errorText } from '../delivery/network-errors.js';
+
+/** Unit: ms. */
+export interface PracticeTiming {
+  /** Between two looks at the state. */
+  readonly look: number;
+  /** Between two requests for the page while all is well, and while it is not. */
+  readonly calm: number;
+  readonly worried: number;
+  /** A page that is wrong for this long is an alarm: it takes a person some time to put a new version there. */
+  readonly patience: number;
+}
+
+const TIMING: PracticeTiming = { look: 5_000, calm: 3_600_000, worried: 60_000, patience: 3_600_000 };
+const ANSWER_MS = 30_000;
+
+export interface Watched {
+  readonly authority: () => Pick<Authority, 'register' | 'policy' | 'membership'>;
+  readonly identity: Pick<Terms, 'cluster' | 'genesis'>;
+  readonly documents: Pick<DocumentStore, 'get'>;
+  readonly notifier: Notifier;
+  /** `examined` has become another since the first look. */
+  readonly changed: () => void;
+}
+
+interface Registered {
+  readonly step: number;
+  /** Null: the entry holds no complete policy. */
+  readonly found: { readonly version: RegisteredVersion; readonly page: Uint8Array } | null;
+}
+
+interface Served {
+  readonly page: ExaminedPractice['page'];
+  readonly why: string;
+}
+
+export class PracticeWatch {
+  readonly #node: Watched;
+  readonly #timing: PracticeTiming;
+  readonly #closed = new AbortController();
+  #timer: NodeJS.Timeout;
+  #registered: Registered | null = null;
+  #served: (Served & { readonly at: number; readonly wrongSince: number | null }) | null = null;
+  #examined: ExaminedPractice | undefined;
+  /** By code, what the operator was told last. */
+  readonly #told = new Map<string, string>();
+
+  constructor(node: Watched, timing = TIMING) {
+    this.#node = node;
+    this.#timing = timing;
+    this.#timer = setTimeout(() => void this.#turn(true), timing.look);
+  }
+
+  get examined(): ExaminedPractice | undefined {
+    return this.#examined;
+  }
+
+  /** The address of the page of the version that was examined. */
+  get url(): string | undefined {
+    return this.#examined && this.#registered?.found?.version.url;
+  }
+
+  close(): void {
+    this.#closed.abort();
+    clearTimeout(this.#timer);
+  }
+
+  async #turn(isFirst = false): Promise<void> {
+    // A disk that cannot be read has an alarm of its own.
+    const examined = await this.#examine().catch(() => this.#examined);
+    if (this.#closed.signal.aborted) return;
+    this.#timer = setTimeout(() => void this.#turn(), this.#timing.look);
+    const isNews = !isFirst && JSON.stringify(examined) !== JSON.stringify(this.#examined);
+    this.#examined = examined;
+    this.#tell(examined);
+    if (isNews) this.#node.changed();
+  }
+
+  async #examine(): Promise<ExaminedPractice | undefined> {
+    const entry = practiceEntry(this.#node.authority().register());
+    if (entry === undefined) return undefined;
+    if (entry.changed !== this.#registered?.step) {
+      const registered = await this.#read(entry);
+      if (registered === null) return this.#examined;
+      [this.#registered, this.#served] = [registered, null];
+    }
+    const { step, found } = this.#registered;
+    if (found === null) return { step, version: 0, outdated: [], page: 'other' };
+    const { page } = await this.#askIfDue(found.version.url, found.page);
+    const terms = termsOf(this.#node.authority(), this.#node.identity);
+    return { step, version: found.version.number, outdated: outdatedIn(found.version.stated, terms), page };
+  }
+
+  /** Null while its documents are on their way to this node. */
+  async #read({ changed: step, documents: [newest] }: Entry): Promise<Registered | null> {
+    const first = newest === undefined ? 'none' : await this.#document(newest);
+    if (first === null) return null;
+    const version = first === 'none' ? null : decodeVersion(first);
+    if (version === null || !isComplete(version)) return { step, found: null };
+    const page = await this.#document(version.page);
+    if (page === null) return null;
+    return { step, found: page === 'none' ? null : { version, page } };
+  }
+
+  async #document(hash: Uint8Array): Promise<Uint8Array | 'none' | null> {
+    if (!this.#node.authority().register().documents.has(hexOf(hash))) return 'none';
+    return (await asked<Document | null>((done) => this.#node.documents.get(hash, done)))?.bytes ?? null;
+  }
+
+  async #askIfDue(url: string, page: Uint8Array): Promise<Served> {
+    const last = this.#served;
+    const pause = last?.page === 'registered' ? this.#timing.calm : this.#timing.worried;
+    if (last !== null && performance.now() - last.at < pause) return last;
+    const served = await servedAt(url, page, this.#closed.signal);
+    const at = performance.now();
+    this.#served = {
+      ...served,
+      at,
+      wrongSince: served.page === 'registered' ? null : (last?.wrongSince ?? at),
+    };
+    return served;
+  }
+
+  #tell(examined: ExaminedPractice | undefined): void {
+    const { outdated = [], version = null } = examined ?? {};
+    const stale =
+      version === 0
+        ? 'the register holds no TAA policy with all items'
+        : outdated.length > 0 &&
+          `the TAA policy states other values than are in force (${outdated.join(', ')})`;
+    this.#say(
+      'PRACTICE_OUTDATED',
+      'warning',
+      stale && `${stale}; publish a new version: taactl practice publish`,
+    );
+    const { why = '', wrongSince = null } = (examined && this.#served) ?? {};
+    const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.patience;
+    const remedy = 'put the files of taactl practice export there, unchanged';
+    this.#say('PRACTICE_PAGE', isLong ? 'alarm' : 'warning', wrongSince !== null && `${why}; ${remedy}`);
+  }
+
+  /** @param problem false: there is none, or none any more */
+  #say(code: string, severity: 'alarm' | 'warning', problem: string | false): void {
+    const said = problem === false ? undefined : `${severity} ${problem}`;
+    if (said === this.#told.get(code)) return;
+    if (said === undefined) this.#told.delete(code);
+    else this.#told.set(code, said);
+    this.#node.notifier.notify(
+      problem === false
+        ? { severity: 'info', code, message: 'the TAA policy is in order again' }
+        : { severity, code, message: problem },
+    );
+  }
+}
+
+/** Only the address that an order named is asked, and no more is read than the page has. */
+async function servedAt(url: string, page: Uint8Array, closed: AbortSignal): Promise<Served> {
+  try {
+    const signal = AbortSignal.any([closed, AbortSignal.timeout(ANSWER_MS)]);
+    const request = {
+      method: 'GET',
+      maxResponseBytes: page.length + 1,
+      signal,
+      variables: process.env,
+    } as const;
+    const answer = await httpExchange(new URL(url), request);
+    if (answer.status !== 200) return { page: 'unreachable', why: `${url} answers HTTP ${answer.status}` };
+    return equalBytes(answer.body, page)
+      ? { page: 'registered', why: '' }
+      : { page: 'other', why: `the page at ${url} is not the TAA policy of the register` };
+  } catch (error) {
+    return { page: 'unreachable', why: `the TAA policy cannot be read at ${url} (${errorText(error)})` };
+  }
+}
+
+function termsOf(authority: Pick<Authority, 'policy' | 'membership'>, identity: Watched['identity']): Terms {
+  const policy = authority.policy();
+  const { suspension, termination } = noticePeriods(policy);
+  return {
+    ...identity,
+    ...policy,
+    ...policy.audit,
+    sites: knownMembers(authority.membership()).map(({ site }) => site),
+    suspensionNotice: suspension,
+    terminationNotice: termination,
+    reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
+    signatures: (policy.approvals?.permits ?? ALONE).signatures,
+  };
+}

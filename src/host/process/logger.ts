@@ -1,0 +1,37 @@
+/** The lines that taad writes: one JSON object each, which a log collector and a person both read. */
+
+import { fstatSync } from 'node:fs';
+import { safeJson } from '../../base/safe-text.js';
+
+export type JournalEntry = Readonly<Record<string, unknown>>;
+
+/** The word that Grafana looks for under `level`, and the priority of syslog. */
+const levels = { critical: 2, error: 3, warning: 4, info: 6 } as const;
+
+function levelOf({ severity, code }: JournalEntry): keyof typeof levels {
+  if (severity === 'alarm') return code === 'FATAL' ? 'critical' : 'error';
+  return severity === 'warning' ? 'warning' : 'info';
+}
+
+export interface JournalPlace {
+  /** Null until the configuration is read. */
+  readonly node: string | null;
+  /** journald takes `<priority>` from the beginning of a line, and keeps the rest. */
+  readonly isJournald: boolean;
+}
+
+export function journalLine(at: Date, entry: JournalEntry, { node, isJournald }: JournalPlace): string {
+  const level = levelOf(entry);
+  const line = safeJson(JSON.stringify({ at: at.toISOString(), ...entry, level, node }));
+  return `${isJournald ? `<${levels[level]}>` : ''}${line}\n`;
+}
+
+/**
+ * Whether this descriptor leads to journald. The variable alone does not say so: children inherit it, whose output may go elsewhere.
+ * @param stream JOURNAL_STREAM of systemd
+ */
+export function leadsToJournald(descriptor: number, stream: string | undefined): boolean {
+  if (stream === undefined) return false;
+  const { dev, ino } = fstatSync(descriptor, { bigint: true });
+  return stream === `${dev}:${ino}`;
+}

@@ -1,0 +1,62 @@
+/** The files of which this program consists, as one digest. It reads them all and blocks: not for the main thread of a node. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { InstalledFiles } from '../../authority/members/node-report.js';
+
+interface PackageFile {
+  readonly files?: readonly string[];
+  readonly dependencies?: Readonly<Record<string, string>>;
+}
+
+const packageIn = (folder: string): PackageFile =>
+  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageFile;
+
+/** SHA-256 over what `sha256sum` prints for them, in the order of the bytes of their paths. @throws errors of the file system */
+export function installedFiles(root: string): InstalledFiles {
+  const own = ['package.json', ...(packageIn(root).files ?? [])].filter((path) =>
+    existsSync(join(root, path)),
+  );
+  const paths = [...new Set([...own, ...packagesNeeded(root)].flatMap((path) => filesAt(root, path)))]
+    .map((path) => Buffer.from(path))
+    .sort((a, b) => a.compare(b))
+    .map(String);
+  const list = createHash('sha256');
+  for (const path of paths)
+    list.update(
+      `${createHash('sha256')
+        .update(readFileSync(join(root, path)))
+        .digest('hex')}  ${path}\n`,
+    );
+  return { count: paths.length, digest: new Uint8Array(list.digest()) };
+}
+
+/** Their folders. Not all of node_modules: a checkout has the tools for development there, too. */
+function packagesNeeded(root: string): readonly string[] {
+  // A set that grows while it is walked is walked to its new end.
+  const folders = new Set(['.']);
+  for (const folder of folders)
+    for (const name of Object.keys(packageIn(join(root, folder)).dependencies ?? {})) {
+      const found = resolved(root, folder, name);
+      if (found !== null) folders.add(found);
+    }
+  return [...folders].slice(1);
+}
+
+/** As Node looks for it, but not above the root. */
+function resolved(root: string, from: string, name: string): string | null {
+  const folder = join(from, 'node_modules', name);
+  if (existsSync(join(root, folder, 'package.json'))) return folder;
+  return from === '.' ? null : resolved(root, dirname(from), name);
+}
+
+function filesAt(root: string, path: string): readonly string[] {
+  if (!statSync(join(root, path)).isDirectory()) return [path];
+  return readdirSync(join(root, path), { withFileTypes: true }).flatMap((entry) => {
+    const inner = join(path, entry.name);
+    if (entry.isDirectory()) return filesAt(root, inner);
+    // A link counts by what it leads to; one to a folder could lead in a circle.
+    return statSync(join(root, inner), { throwIfNoEntry: false })?.isFile() === true ? [inner] : [];
+  });
+}

@@ -1,0 +1,167 @@
+/**
+ * Makes and confirms monthly reports when it is this node's turn (src/node/report-schedule.ts): one at a time, in small pieces beside
+ * everything else that the node does.
+ */
+
+import { DEFAULT_REPORT_DAY } from '../../authority/policy.js';
+import { reportKey, type ReportOnRecord } from '../../authority/subscribers/reports.js';
+import { concat, equalBytes } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import type { NodeCore } from '../../node/node.js';
+import type { CommandResult } from '../../node/proposing/proposals.js';
+import { isTurnOf, reportTasks, type ReportTask } from '../../node/report-schedule.js';
+import { ReportDeriver, type DerivedReport, type ReportLog } from '../../report/derive.js';
+import type { NoReport } from '../../report/core/month-reading.js';
+import { asked } from '../../store/index.js';
+import { formatMonth } from '../../time/month.js';
+import { taiNs } from '../../time/types.js';
+import { RpcError } from '../../wire/rpc-error.js';
+
+const LOOK_MS = 5_000;
+/** After an error. */
+const RETRY_MS = 600_000;
+/** While the clocks have not said yet when the month ended: each does it soon after midnight. */
+const SOON_MS = 15_000;
+
+export class MonthlyReports {
+  readonly #core: NodeCore;
+  readonly #log: (size: number) => ReportLog;
+  readonly #deriver = new ReportDeriver();
+  readonly #timer: NodeJS.Timeout;
+  #isBusy = false;
+  #isClosed = false;
+  /** What has led to nothing, by when it may be tried again; for good if it never would. */
+  readonly #put = new Map<string, number>();
+
+  /** @param log this node's, up to a size */
+  constructor(core: NodeCore, log: (size: number) => ReportLog) {
+    this.#core = core;
+    this.#log = log;
+    this.#timer = setInterval(() => this.#look(), LOOK_MS);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+  }
+
+  #look(): void {
+    if (this.#isBusy) return;
+    const task = this.#next();
+    if (task === undefined) return;
+    this.#isBusy = true;
+    this.#do(task)
+      .catch((error: unknown) => this.#failed(task, error))
+      .finally(() => {
+        this.#isBusy = false;
+      });
+  }
+
+  #next(): ReportTask | undefined {
+    const { authority, options, clusterTimeNow } = this.#core;
+    const { environment, genesis, node } = options;
+    if (authority.stateMachineVersion() < 6 || !this.#isWhole()) return undefined;
+    const now = taiNs(clusterTimeNow);
+    const tasks = reportTasks({
+      reports: authority.reports(),
+      subscribers: authority.devices().map(({ subscriber }) => subscriber),
+      members: authority.membership().current.members,
+      reportDay: authority.policy().reportDay ?? DEFAULT_REPORT_DAY,
+      born: genesis.createdAt,
+      now,
+      taiMinusUtc: environment.clockReading().taiMinusUtc,
+    });
+    const at = performance.now();
+    return tasks.find((task) => (this.#put.get(nameOf(task)) ?? 0) <= at && isTurnOf(node, task, now));
+  }
+
+  /** Whether the log of this node is the one of the cluster, and there is somebody to tell. */
+  #isWhole(): boolean {
+    const away = ['CATCHING_UP', 'LEDGER_DIVERGED', 'LOG_SUSPECT', 'SHUTTING_DOWN', 'NO_QUORUM'];
+    return this.#core.impairments().every((reason) => !away.includes(reason));
+  }
+
+  async #do(task: ReportTask): Promise<void> {
+    const { ledger } = this.#core;
+    const size = task.kind === 'confirm' ? task.size : ledger.size;
+    const derived = await this.#deriver.derive(this.#log(size), task);
+    if (derived === 'NO_TIME' && task.kind === 'make') {
+      this.#put.set(nameOf(task), performance.now() + SOON_MS);
+      return;
+    }
+    const result =
+      task.kind === 'confirm' ? await this.#confirm(task, derived) : await this.#make(task, derived);
+    // Without an answer it may have been lost on the way; what was refused may be right later.
+    if (result?.status === 'refused') this.#put.set(nameOf(task), performance.now() + RETRY_MS);
+    else if (result?.status !== 'unknown') this.#put.set(nameOf(task), Infinity);
+  }
+
+  async #make(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult | null> {
+    const before = this.#core.authority.reports().made.get(reportKey(task));
+    if (typeof found === 'string' || !isToBeMade(found, task, before)) return null;
+    const { subscriber, month, number } = task;
+    const { hash, says, report } = found;
+    const document = await this.#keep(found);
+    const said = { subscriber, month, number, hash, says, size: report.log.size, document };
+    return new Promise((resolve) => this.#core.testimony.report(said, resolve));
+  }
+
+  async #confirm(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult> {
+    const { authority, options, testimony } = this.#core;
+    const { subscriber, month, number } = task;
+    const report = authority.reports().made.get(reportKey(task));
+    const hash = hashFound(found);
+    if (report?.number === number && !equalBytes(report.hash, hash)) {
+      const message =
+        `${report.node} reported other bytes for ${subscriber} on ${formatMonth(month)} than this node derives from its log: ` +
+        'compare them with taactl report verify, and find out which node is wrong';
+      options.environment.notifier.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
+    } else if (typeof found !== 'string') {
+      // The site that made it may be lost before anybody has fetched the file.
+      await this.#keep(found);
+    }
+    return new Promise((resolve) => testimony.reportDerived({ subscriber, month, number, hash }, resolve));
+  }
+
+  /** Every node keeps it from the moment that it is on record. @returns the hash by which it is kept */
+  async #keep({ file, report }: DerivedReport): Promise<Uint8Array> {
+    const salt = saltOf(report.log.last);
+    const hash = sha256(concat([salt, file]));
+    const { documents } = this.#core.options.environment;
+    if (documents !== undefined)
+      await asked<undefined>((done) =>
+        documents.put(hash, { salt, bytes: file }, (error) => done(error, undefined)),
+      );
+    return hash;
+  }
+
+  #failed(task: ReportTask, error: unknown): void {
+    if (this.#isClosed) return;
+    // Its history is not ready yet.
+    if (error instanceof RpcError && error.reason === 'CATCHING_UP') {
+      this.#put.set(nameOf(task), performance.now() + SOON_MS);
+      return;
+    }
+    this.#put.set(nameOf(task), performance.now() + RETRY_MS);
+    const reason = error instanceof Error ? error.message : String(error);
+    const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
+    this.#core.options.environment.notifier.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
+  }
+}
+
+/** Whether there is something to report: after a report that was confirmed, only what says something else. */
+export const isToBeMade = (
+  found: DerivedReport,
+  task: ReportTask,
+  before: Pick<ReportOnRecord, 'confirmed'> | undefined,
+): boolean => found.report.number === task.number && (before?.confirmed == null || !found.saysNothingNew);
+
+/** Where nothing can be derived, whatever somebody reported is something else. */
+export const hashFound = (found: DerivedReport | NoReport): Uint8Array =>
+  typeof found === 'string' ? sha256(new Uint8Array(0)) : found.hash;
+
+/** The same on every node that derives the report: 16 bytes of the leaf that it names. */
+export const saltOf = (last: Uint8Array): Uint8Array => last.slice(0, 16);
+
+const nameOf = (task: ReportTask): string =>
+  `${task.kind} ${reportKey(task)}/${task.number} ${task.size} ${task.since}`;

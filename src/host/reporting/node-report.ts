@@ -1,0 +1,236 @@
+/** Gathers the daily report of this node (src/authority/members/node-report.ts), and puts it on record. */
+
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import {
+  readNodeReport,
+  SAFEGUARDS_SINCE,
+  type ComparedClock,
+  type NodeReport,
+  type ReportedKey,
+  type ReportedSource,
+  type Safeguards,
+  type Tracked,
+} from '../../authority/members/node-report.js';
+import { MAX_LENGTH } from '../../authority/commands/values.js';
+import { allowList, allowListExceptions, tlsProfile } from '../../base/allow-list.js';
+import { equalBytes } from '../../base/bytes.js';
+import { CborReader } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { keyAlgorithm, parseCertificate } from '../../base/x509.js';
+import { askServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../../clock/index.js';
+import type { Notifier } from '../../node/environment.js';
+import type { NodeCore } from '../../node/node.js';
+import type { CommandResult } from '../../node/proposing/proposals.js';
+import type { TlsMaterial } from '../../pki/tls.js';
+import { asked } from '../../store/index.js';
+import { posixNsFromTai } from '../../time/leap-table.js';
+import { durNs, NS_PER_S, taiNs } from '../../time/types.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { memberOf, type Member } from '../../verify/members/membership.js';
+import { addressText } from '../../wire/host-port.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { NodeConfig } from '../config/index.js';
+import { DailyTurn } from './daily-job.js';
+import { operatorMessage } from '../process/failure.js';
+import type { HostClockWatch } from '../timekeeping/host-clock.js';
+import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';
+import type { NodeHistory } from '../backends/node-history.js';
+import type { Installation } from './node-report-worker.js';
+import type { PracticeWatch } from '../monitors/practice-statement.js';
+
+export interface Reporting {
+  readonly core: NodeCore;
+  readonly config: NodeConfig;
+  readonly clock: ClockService;
+  readonly host: HostClockWatch;
+  readonly history: NodeHistory;
+  readonly practice: Pick<PracticeWatch, 'examined' | 'url'>;
+  readonly tls: () => TlsMaterial;
+  readonly notifier: Notifier;
+}
+
+const FOR_THE_CLOCK_S = 1_800;
+
+export function reportDaily(node: Reporting): DailyTurn {
+  let told = '';
+  return new DailyTurn(async (closed) => {
+    try {
+      return await report(node, closed);
+    } catch (error) {
+      // The history is not ready yet, or the node stops.
+      if (error instanceof RpcError || closed.aborted) return false;
+      const message = `the daily report of this node cannot be made: ${operatorMessage(error)}. It is tried again every minute`;
+      if (message !== told) node.notifier.notify({ severity: 'warning', code: 'NODE_REPORT', message });
+      told = message;
+      return false;
+    }
+  });
+}
+
+/** @returns whether it is on record */
+async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
+  const { core, config } = node;
+  const member = memberOf(core.authority.membership().current, config.node);
+  // Cut off from the others, it would read all files every minute for nothing.
+  if (core.authority.stateMachineVersion() < 6 || member === undefined || core.raft.status().leader === null)
+    return false;
+  // The clocks in it would be missing for a day. But a node that never finds the time reports all the same.
+  if (node.host.offset() === null && process.uptime() < FOR_THE_CLOCK_S) return false;
+  const last = await lastReport(node);
+  const { files, host } = await installation(config, closed);
+  const now = Math.max(
+    0,
+    Number(posixNsFromTai(taiNs(core.clusterTimeNow), node.clock.leapTable) / NS_PER_S),
+  );
+  const gathered: NodeReport = {
+    program: {
+      version: core.options.version,
+      node: process.versions.node,
+      openssl: process.versions.openssl,
+    },
+    files: trackedSince(last && { leaf: last.leaf, tracked: last.report.files }, files, now),
+    host,
+    ...configured(config),
+    keys: keysOf(config, member, node.tls()),
+    ...(await clocksOf(node)),
+    practice: node.practice.examined,
+    safeguards:
+      core.authority.stateMachineVersion() < SAFEGUARDS_SINCE ? undefined : safeguardsOf(node, last, now),
+  };
+  closed.throwIfAborted();
+  const result = await new Promise<CommandResult>((resolve) => core.testimony.nodeReport(gathered, resolve));
+  if (result.status === 'refused') throw new Error(`it was refused (${result.reason}: ${result.detail})`);
+  return result.status === 'accepted';
+}
+
+interface Earlier {
+  readonly leaf: number;
+  readonly report: NodeReport;
+}
+
+/** From the log, not from the disk: whoever changes the files could change a note of them, too. @throws RpcError */
+async function lastReport({ core, config, history }: Reporting): Promise<Earlier | null> {
+  const filter = { type: 'nodeReport', node: config.node };
+  const [leaf] = (await history.records({ filter, start: 0, end: null, limit: 1, newest: true })).leaves;
+  if (leaf === undefined) return null;
+  const record = recordOf(await asked<Uint8Array>((done) => core.ledger.leaf(leaf, done)));
+  return { leaf, report: readNodeReport(new CborReader(record ?? new Map(), `leaf ${leaf}`)) };
+}
+
+/** Each report repeats the last change, so that the newest one is enough to ask whether it was approved. */
+export function trackedSince<T extends Tracked>(
+  last: { readonly leaf: number; readonly tracked: Tracked | undefined } | null,
+  present: T,
+  now: number,
+): T & Tracked {
+  if (last?.tracked === undefined) return present;
+  const isSame = equalBytes(last.tracked.digest, present.digest);
+  return { ...present, changed: isSame ? last.tracked.changed : { after: last.leaf, at: now } };
+}
+
+function safeguardsOf({ config, practice, tls }: Reporting, last: Earlier | null, now: number): Safeguards {
+  const [certificate = new Uint8Array(0)] = tls().chain;
+  const before = last && { leaf: last.leaf, tracked: last.report.safeguards?.tlsKey };
+  return {
+    passphrase: passphraseProtection(config.keys),
+    tlsKey: trackedSince(before, { digest: sha256(parseCertificate(certificate).spki) }, now),
+    mail: mailProtection(config.notices.smtp),
+    policyUrl: practice.url,
+  };
+}
+
+async function installation({ listen }: NodeConfig, signal: AbortSignal): Promise<Installation> {
+  const workerData = Object.values(listen).flatMap((address) => (address === null ? [] : [address.port]));
+  const worker = new Worker(new URL('./node-report-worker.js', import.meta.url), { workerData });
+  try {
+    return ((await once(worker, 'message', { signal })) as [Installation])[0];
+  } finally {
+    await worker.terminate();
+  }
+}
+
+export function configured({
+  listen,
+  clock: { sources },
+}: Pick<NodeConfig, 'listen' | 'clock'>): Pick<NodeReport, 'listeners' | 'sources' | 'algorithms'> {
+  const [nts] = allowListExceptions;
+  return {
+    listeners: Object.entries(listen).flatMap(([name, address]) =>
+      address === null ? [] : [{ function: name, address: addressText(address) }],
+    ),
+    sources: sources.map((source) => ({
+      name: source.name,
+      role: canSteer(source) ? 'reference' : 'monitor',
+      ...wayTo(source),
+    })),
+    algorithms: {
+      list: allowList.edition,
+      tls: [tlsProfile.version, ...tlsProfile.cipherSuites, ...tlsProfile.groups],
+      exceptions: sources.some((source) => 'nts' in source) ? [nts.name] : [],
+    },
+  };
+}
+
+function wayTo(source: ClockSourceOptions): Pick<ReportedSource, 'address' | 'authentication'> {
+  if ('nts' in source) return { address: source.nts.server, authentication: 'nts' };
+  if ('chronyd' in source) return { address: `chronyd ${source.chronyd.address}`, authentication: 'none' };
+  return {
+    address: [source.host].flat().join(' '),
+    authentication: source.key === undefined ? 'none' : 'aes-cmac',
+  };
+}
+
+/** With a passphrase a node opens only encrypted keys. */
+function keysOf({ keys }: NodeConfig, member: Member, { chain }: TlsMaterial): readonly ReportedKey[] {
+  const encrypted = keys.passphraseFile !== null;
+  const certified = (name: string, der: Uint8Array): ReportedKey => {
+    const { spki, notBefore, notAfter } = parseCertificate(der);
+    return { name, algorithm: keyAlgorithm(spki), encrypted, from: Math.max(0, notBefore), until: notAfter };
+  };
+  return [
+    ...chain.slice(0, 1).map((der) => certified('tls', der)),
+    ...(member.kind === 'witness' ? [] : [certified('issuing', member.issuingCertificate)]),
+    { name: 'log', algorithm: 'ed25519', encrypted },
+  ];
+}
+
+/** A clock that is decades off is stated as far off as a record can say. */
+const stated = (ns: bigint) => durNs(ns > MAX_LENGTH ? MAX_LENGTH : ns < -MAX_LENGTH ? -MAX_LENGTH : ns);
+
+const compared = (
+  name: string,
+  found: { readonly low: bigint; readonly high: bigint } | null,
+): ComparedClock =>
+  found === null || found.low > found.high
+    ? { name }
+    : {
+        name,
+        difference: {
+          offset: stated((found.low + found.high) / 2n),
+          uncertainty: stated((found.high - found.low) / 2n + 1n),
+        },
+      };
+
+async function clocksOf({ config, clock, host }: Reporting) {
+  const now = () => {
+    const { state, earliest, latest } = clock.reading();
+    if (state !== 'synchronised' && state !== 'holdover') return null;
+    return {
+      earliest: posixNsFromTai(earliest, clock.leapTable),
+      latest: posixNsFromTai(latest, clock.leapTable),
+    };
+  };
+  const otherClocks = await Promise.all(
+    config.clock.otherServers.map(async ({ name, address }) =>
+      compared(name, await askServerClock(address, now)),
+    ),
+  );
+  const own = host.offset();
+  const bounds = own && { low: own.offsetNs - own.uncertaintyNs, high: own.offsetNs + own.uncertaintyNs };
+  return {
+    hostClock: compared('host clock', bounds),
+    hostFindings: host.findings.map(({ code }) => code),
+    otherClocks,
+  };
+}

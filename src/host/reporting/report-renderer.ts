@@ -1,0 +1,47 @@
+/** Has reports laid out (./report-worker.ts), one after the other: on the day of the reports, audits keep the other processors. */
+
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import type { ReportNames } from '../../report/rendering/names.js';
+import type { NamesWanted, Rendered, ToRender } from './report-worker.js';
+
+/** Enough for the largest report there can be. */
+const HEAP_MIB = 1024;
+
+type Naming = (wanted: NamesWanted) => Promise<ReportNames>;
+
+export class ReportRenderer {
+  #last: Promise<unknown> = Promise.resolve();
+  readonly #closing = new AbortController();
+
+  /** @throws what the thread throws, and an AbortError once it is closed */
+  render(what: ToRender, namesOf: Naming): Promise<Rendered> {
+    const rendered = this.#last.then(() => this.#render(what, namesOf));
+    this.#last = rendered.catch(() => undefined);
+    return rendered;
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #render(what: ToRender, namesOf: Naming): Promise<Rendered> {
+    const { signal } = this.#closing;
+    signal.throwIfAborted();
+    const worker = new Worker(new URL('./report-worker.js', import.meta.url), {
+      workerData: what,
+      name: 'taa-report',
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
+    });
+    // While nobody waits for a message, an error would otherwise end the node.
+    worker.on('error', () => undefined);
+    try {
+      const [wanted] = (await once(worker, 'message', { signal })) as [NamesWanted];
+      worker.postMessage(await namesOf(wanted));
+      const [rendered] = (await once(worker, 'message', { signal })) as [Rendered];
+      return rendered;
+    } finally {
+      await worker.terminate();
+    }
+  }
+}

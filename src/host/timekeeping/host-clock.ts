@@ -1,0 +1,178 @@
+/**
+ * The clock of the host beside the TAA clock (criterion S5): a comparison on record every minute, and whether chronyd disciplines
+ * the host as it must, at the start and every ten minutes, or every minute while it does not. Each change of what is wrong is told
+ * and recorded; nothing is stopped for it, because the TAA clock does not follow the host's, and proves by itself when the host
+ * disturbs it.
+ */
+
+import {
+  checkHostClock,
+  wallMinusMonoSharply,
+  type ClockService,
+  type HostClockFinding,
+} from '../../clock/index.js';
+import { posixNsFromTai } from '../../time/leap-table.js';
+import { durNs, type ClockReading } from '../../time/types.js';
+import type { Notifier } from '../../node/environment.js';
+import type { NodeCore } from '../../node/node.js';
+import type { Comparison } from '../../node/proposing/node-commands.js';
+import type { ClockConfig } from '../config/clock.js';
+
+const COMPARE_MS = 60_000;
+const CHECK_MS = 600_000;
+/** Somebody is mending it, and wants to see whether that has helped. */
+const CHECK_AGAIN_MS = 60_000;
+/**
+ * Further apart, the clock of the host is wrong: nothing that disciplines it leaves it there, and neither does a leap second, which
+ * both repeat.
+ */
+const WRONG_NS = 1_000_000_000n;
+/** While the TAA clock does not know the time there is nothing to compare: it is looked at again after so long. */
+const COMPARE_RETRY_MS = 5_000;
+
+/** Host's clock − TAA clock, nanoseconds: within offset ± uncertainty. */
+export interface HostClockOffset {
+  readonly offsetNs: bigint;
+  readonly uncertaintyNs: bigint;
+}
+
+/** Null while the TAA clock does not know the time. */
+export function hostClockOffset(
+  reading: ClockReading,
+  wallMinusMono: { readonly lo: bigint; readonly hi: bigint },
+  clock: Pick<ClockService, 'leapTable'>,
+): HostClockOffset | null {
+  if (reading.state !== 'synchronised' && reading.state !== 'holdover') return null;
+  const posix = posixNsFromTai(reading.best, clock.leapTable);
+  const below = reading.best - reading.earliest;
+  const above = reading.latest - reading.best;
+  const middle = (wallMinusMono.lo + wallMinusMono.hi) / 2n;
+  return {
+    offsetNs: reading.mono + middle - posix,
+    uncertaintyNs: (below > above ? below : above) + (wallMinusMono.hi - wallMinusMono.lo) / 2n + 1n,
+  };
+}
+
+const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
+
+function lengthOf(ns: bigint): string {
+  const seconds = Number(ns / 1_000_000_000n);
+  if (seconds < 120) return `${(Number(ns) / 1e9).toFixed(1)} seconds`;
+  return seconds < 7_200 ? `${Math.round(seconds / 60)} minutes` : `${Math.round(seconds / 3_600)} hours`;
+}
+
+/** A host clock that is certainly wrong; null if it may be right. */
+export function wrongClock({ offsetNs, uncertaintyNs }: HostClockOffset): HostClockFinding | null {
+  if (magnitude(offsetNs) - uncertaintyNs <= WRONG_NS) return null;
+  return {
+    code: 'hostClockWrong',
+    detail:
+      `the clock of this host is ${lengthOf(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
+      'Audits and the log do not go by it, but this journal, the dates of files and the checks of certificates do. ' +
+      'Correct it with "chronyc makestep", and see "chronyc sources" for why nothing else did',
+  };
+}
+
+export class HostClockWatch {
+  readonly #core: NodeCore;
+  readonly #clock: ClockService;
+  readonly #config: ClockConfig;
+  readonly #notifier: Notifier;
+  #checking: NodeJS.Timeout | null = null;
+  #comparing: NodeJS.Timeout;
+  /** What the last look at its discipline found; null until the first one. */
+  #undisciplined: readonly HostClockFinding[] | null = null;
+  /** What the last comparison found. */
+  #wrong: HostClockFinding | null = null;
+  /** All that was told last; null until the first time. */
+  #findings: readonly HostClockFinding[] | null = null;
+  #closed = false;
+
+  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, notifier: Notifier) {
+    this.#core = core;
+    this.#clock = clock;
+    this.#config = config;
+    this.#notifier = notifier;
+    void this.check();
+    this.#comparing = setTimeout(() => this.#compare(), COMPARE_RETRY_MS);
+  }
+
+  /** What is wrong with the host's clock, for metrics and status. */
+  get findings(): readonly HostClockFinding[] {
+    return this.#findings ?? [];
+  }
+
+  /** As of now. Looks at the host's clock for a millisecond. */
+  offset(): HostClockOffset | null {
+    return hostClockOffset(this.#clock.reading(), wallMinusMonoSharply(), this.#clock);
+  }
+
+  /** Looks at the discipline of the host's clock, and tells what has changed since the last look. */
+  async check(): Promise<void> {
+    const { hostClock, rhoFloorPpb } = this.#config;
+    if (hostClock === null) return;
+    const { chronyd, configuration } = hostClock;
+    const findings = await checkHostClock({
+      address: chronyd.host,
+      port: chronyd.port,
+      configuration,
+      rhoFloorPpb,
+    });
+    if (this.#closed) return;
+    this.#undisciplined = findings;
+    this.#found();
+    if (this.#checking !== null) clearTimeout(this.#checking);
+    this.#checking = setTimeout(() => void this.check(), findings.length === 0 ? CHECK_MS : CHECK_AGAIN_MS);
+  }
+
+  close(): void {
+    this.#closed = true;
+    if (this.#checking !== null) clearTimeout(this.#checking);
+    clearTimeout(this.#comparing);
+  }
+
+  #compare(): void {
+    const offset = this.offset();
+    this.#comparing = setTimeout(() => this.#compare(), offset === null ? COMPARE_RETRY_MS : COMPARE_MS);
+    if (offset === null) return;
+    this.#wrong = wrongClock(offset);
+    this.#found();
+    const reading = this.#clock.reading();
+    const comparison: Comparison = {
+      source: 'host clock',
+      address: 'localhost',
+      role: 'monitor',
+      authenticated: false,
+      // Records say TAA − source, like those of every other source.
+      offset: durNs(-offset.offsetNs),
+      uncertainty: durNs(offset.uncertaintyNs),
+      delay: durNs(0n),
+      state: reading.state,
+      sample: 0,
+    };
+    this.#core.testimony.clockComparison(comparison, reading);
+  }
+
+  #found(): void {
+    // Until the first look at its discipline nothing can be said to be in order; in a laboratory there may never be one.
+    if (this.#undisciplined === null && this.#wrong === null && this.#findings === null) return;
+    const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#undisciplined ?? [])];
+    const before = this.#findings;
+    this.#findings = findings;
+    const codes = (list: readonly HostClockFinding[]): string => list.map(({ code }) => code).join();
+    if (before !== null && codes(before) === codes(findings)) return;
+    for (const { code, detail } of findings) {
+      if (before?.some((earlier) => earlier.code === code)) continue;
+      const severity = code === 'hostClockWrong' ? 'alarm' : 'warning';
+      this.#notifier.notify({ severity, code: 'HOST_CLOCK', message: detail });
+      this.#core.testimony.clockAnomaly(code, 'host clock', detail);
+    }
+    if (findings.length > 0) return;
+    const isChecked = this.#undisciplined !== null;
+    const detail = isChecked
+      ? 'the host is disciplined by chronyd, within the slew bound that is assumed'
+      : 'the clock of this host agrees with the TAA clock again';
+    this.#notifier.notify({ severity: 'info', code: 'HOST_CLOCK', message: detail });
+    if (isChecked) this.#core.testimony.clockAnomaly('hostClockInOrder', 'host clock', detail);
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Clock events that become records: every change of state with its reason, every anomaly, and a periodic TAA − UTC(NICT) for
+ * each source, also when no TSA asks. The clock runs before the node does: what it tells until then waits here.
+ */
+
+import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '../../clock/index.js';
+import { NS_PER_S, type MonoNs } from '../../time/types.js';
+import { allowListExceptions } from '../../base/allow-list.js';
+import type { NodeCore } from '../../node/node.js';
+import type { Notifier } from '../../node/environment.js';
+import type { ClockConfig } from '../config/clock.js';
+import { ClockConcerns } from './concerns.js';
+import { HostClockWatch } from './host-clock.js';
+
+/** What keeps a clock from its time until somebody acts is told in the journal, too: without a quorum no record is read. */
+const toldInJournal: Partial<
+  Record<AnomalyEvent['code'], { readonly severity: 'info' | 'warning' | 'alarm'; readonly code: string }>
+> = {
+  memoryRejected: { severity: 'warning', code: 'CLOCK_MEMORY' },
+  persistFailed: { severity: 'warning', code: 'CLOCK_MEMORY' },
+  persistRecovered: { severity: 'info', code: 'CLOCK_MEMORY' },
+  sourceUnresolved: { severity: 'warning', code: 'CLOCK_SOURCE' },
+  sourceRefused: { severity: 'warning', code: 'CLOCK_SOURCE' },
+  sourceUsable: { severity: 'info', code: 'CLOCK_SOURCE' },
+  keysNotEstablished: { severity: 'warning', code: 'CLOCK_SOURCE' },
+  tooFewAddresses: { severity: 'warning', code: 'CLOCK_SOURCE' },
+  peerSocketFailed: { severity: 'warning', code: 'CLOCK_PEERS' },
+  sourceRoleChanged: { severity: 'info', code: 'CLOCK_SOURCE' },
+  highWaterAhead: { severity: 'alarm', code: 'CLOCK_STATE' },
+  leapContradiction: { severity: 'alarm', code: 'LEAP_TABLE_STALE' },
+};
+
+/** A source that is asked more often is recorded this often: the samples in between are in the estimate. */
+const COMPARISON_INTERVAL = 10n * NS_PER_S;
+
+/**
+ * Keeps what the clock tells from now on, for those who cannot listen yet.
+ *
+ * @returns ends that, and gives what was told until then, in order
+ */
+export function collectEvents(clock: ClockService): () => readonly ClockEvent[] {
+  const told: ClockEvent[] = [];
+  const end = clock.on((event) => told.push(event));
+  return () => {
+    end();
+    return told;
+  };
+}
+
+export class ClockRecords {
+  readonly #core: NodeCore;
+  readonly #clock: ClockService;
+  readonly #notifier: Notifier;
+  readonly #unsubscribe: () => void;
+  readonly #recorded = new Map<string, MonoNs>();
+
+  /** The clock of the host beside it. */
+  readonly host: HostClockWatch;
+  readonly #concerns: ClockConcerns;
+
+  /**
+   * Sources under NTS are recorded as the exception to the allow-list that they are.
+   *
+   * @param earlier what the clock told before the node could record it
+   */
+  constructor(
+    core: NodeCore,
+    clock: ClockService,
+    config: ClockConfig,
+    notifier: Notifier,
+    earlier: readonly ClockEvent[],
+  ) {
+    this.#core = core;
+    this.#clock = clock;
+    this.#notifier = notifier;
+    this.host = new HostClockWatch(core, clock, config, notifier);
+    this.#concerns = new ClockConcerns(clock, notifier);
+    for (const source of config.sources) if ('nts' in source) this.#recordException(source.name);
+    const unsubscribe = [
+      clock.on((event) => this.#happened(event)),
+      clock.onPeerRound(() => core.clockLooked()),
+    ];
+    this.#unsubscribe = () => {
+      for (const end of unsubscribe) end();
+    };
+    for (const event of earlier) this.#happened(event);
+  }
+
+  /** What an operator should know of this node's clocks, a sentence each. */
+  get warnings(): readonly string[] {
+    return [...this.#concerns.warnings, ...this.host.findings.map(({ detail }) => detail)];
+  }
+
+  close(): void {
+    this.host.close();
+    this.#concerns.close();
+    this.#unsubscribe();
+  }
+
+  #recordException(source: string): void {
+    const [exception] = allowListExceptions;
+    const detail = `${exception.name}: ${exception.algorithm} for ${exception.use}; ${exception.reason}`;
+    this.#core.testimony.clockAnomaly('allowListException', source, detail);
+  }
+
+  #happened(event: ClockEvent): void {
+    switch (event.kind) {
+      case 'comparison':
+        this.#compared(event);
+        break;
+      case 'anomaly':
+        this.#found(event);
+        break;
+      case 'kod':
+        this.#core.testimony.clockAnomaly('kissOfDeath', event.source, `${event.address} sent ${event.code}`);
+        break;
+      case 'leap':
+        this.#core.testimony.leapCheck(event, this.#clock.reading());
+        break;
+      case 'transition':
+        this.#core.clockChanged(event);
+        break;
+      case 'sampleRejected':
+        break;
+    }
+  }
+
+  #found(event: AnomalyEvent): void {
+    const { code, source, detail } = event;
+    if (code === 'workerStopped') {
+      // Time would be served until its bound reaches the limit, audits accepted and never confirmed, and nothing would mend it.
+      this.#core.fail(new Error(detail));
+      return;
+    }
+    this.#concerns.happened(event);
+    const told = toldInJournal[code];
+    const message = `${source === null ? '' : `${source}: `}${detail}`;
+    if (told !== undefined) this.#notifier.notify({ ...told, message });
+    this.#core.testimony.clockAnomaly(code, source ?? '', detail);
+  }
+
+  #compared(event: ComparisonEvent): void {
+    if (event.role === 'reference') this.#core.clockLooked();
+    const last = this.#recorded.get(event.source);
+    if (last !== undefined && event.mono - last < COMPARISON_INTERVAL) return;
+    this.#recorded.set(event.source, event.mono);
+    this.#core.testimony.clockComparison(event, this.#clock.reading());
+  }
+}

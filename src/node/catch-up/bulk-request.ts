@@ -1,0 +1,165 @@
+/**
+ * Bulk transfers: one request at a time, on the bulk lane. When a peer gives no answer, or none of
+ * use, the next one is asked. The rate is limited, so that traffic for clients is not crowded out.
+ */
+
+import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
+import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
+
+/** After this another peer is asked, too … */
+const PATIENCE = 3n * NS_PER_S;
+/**
+ * … but on a slow line every further question delays all answers,
+ * so the wait adapts to how long answers take, up to this.
+ */
+const LONGEST_PATIENCE = 60n * NS_PER_S;
+/**
+ * The longest pause between questions for parts of one snapshot: its server
+ * keeps it for this long, and whoever pulls it waits this long for that server.
+ */
+export const KEPT_FOR = 2n * LONGEST_PATIENCE;
+/** Pause after every peer has been asked in vain. */
+const REST = durNs(NS_PER_S);
+/** After this many failures, peers that were silent are asked again. */
+const FORGIVE = 12;
+/** Bytes a second that a node pulls. */
+export const PULL_RATE = 32 << 20;
+
+export interface BulkPeers {
+  /** Who may be asked, without this node. */
+  readonly peers: () => readonly string[];
+  /** @returns false if the peer cannot be reached now */
+  readonly send: (to: string, message: Uint8Array) => boolean;
+  readonly mono: () => MonoNs;
+  readonly timers: Timers;
+  /** Bytes a second; `PULL_RATE` unless a test wants another. */
+  readonly rate: number;
+}
+
+export class BulkRequest {
+  readonly #net: BulkPeers;
+  readonly #next: () => SnapshotMessage | null;
+  #asked = 0;
+  #failures = 0;
+  #peer: string | null = null;
+  /** The connection to it broke since. */
+  #isLost = false;
+  /** Peers that were asked since the last useful answer: a late answer of any of them is as good. */
+  readonly #awaited = new Set<string>();
+  /** When the first of them was asked, or the last useless answer came. */
+  #since = 0n;
+  #patience = PATIENCE;
+  #deadline = 0n;
+  /** Not before: the rate. */
+  #notBefore = 0n;
+  #cancelTimer: (() => void) | null = null;
+  #stopped = false;
+  /** Did not answer in time, or could not be asked: the others come first. */
+  readonly #silent = new Set<string>();
+
+  /** @param next what to ask for now; null for nothing */
+  constructor(net: BulkPeers, next: () => SnapshotMessage | null) {
+    this.#net = net;
+    this.#next = next;
+  }
+
+  /** An answer came. @returns whether this peer was asked for what is needed now */
+  heard(peer: string): boolean {
+    this.#silent.delete(peer);
+    return this.#awaited.has(peer);
+  }
+
+  /** Asks, if nothing is under way. */
+  go(): void {
+    if (this.#stopped || this.#peer !== null || this.#cancelTimer !== null) return;
+    const wait = this.#notBefore - this.#net.mono();
+    if (wait > 0n) this.#later(durNs(wait));
+    else this.#ask();
+  }
+
+  /** The answer was of use: `bytes` of the rate are spent. */
+  answered(bytes: number): void {
+    this.#peer = null;
+    this.#failures = 0;
+    this.#learnPatience();
+    this.#awaited.clear();
+    const now = this.#net.mono();
+    const from = this.#notBefore > now ? this.#notBefore : now;
+    this.#notBefore = from + (BigInt(bytes) * NS_PER_S) / BigInt(this.#net.rate);
+    this.go();
+  }
+
+  /** The answer was of no use: asks another peer. */
+  useless(): void {
+    this.#since = this.#net.mono();
+    this.#askAnother();
+  }
+
+  #askAnother(): void {
+    this.#peer = null;
+    this.#asked += 1;
+    this.#failures += 1;
+    if (this.#failures % FORGIVE === 0) this.#silent.clear();
+    if (this.#failures % Math.max(1, this.#net.peers().length) === 0) this.#later(REST);
+    else this.go();
+  }
+
+  /** The peers to ask: silent ones only if all are silent. */
+  get answering(): readonly string[] {
+    const peers = this.#net.peers();
+    const answering = peers.filter((peer) => !this.#silent.has(peer));
+    return answering.length > 0 ? answering : peers;
+  }
+
+  tick(): void {
+    if (this.#peer === null) this.go();
+    else if (this.#isLost || this.#net.mono() >= this.#deadline) {
+      this.#silent.add(this.#peer);
+      if (!this.#isLost) this.#learnPatience();
+      this.#askAnother();
+    }
+  }
+
+  /** The connection to a peer broke: its answer will not come. That says nothing of how long answers take. */
+  lost(peer: string): void {
+    if (peer === this.#peer) this.#isLost = true;
+  }
+
+  /** Twice what this answer has taken so far. */
+  #learnPatience(): void {
+    this.#patience = clamp(2n * (this.#net.mono() - this.#since), PATIENCE, LONGEST_PATIENCE);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#peer = null;
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+
+  #later(wait: DurNs): void {
+    this.#cancelTimer ??= this.#net.timers.after(wait, () => {
+      this.#cancelTimer = null;
+      this.go();
+    });
+  }
+
+  #ask(): void {
+    const peers = this.answering;
+    const to = peers[this.#asked % Math.max(1, peers.length)];
+    const request = to === undefined ? null : this.#next();
+    if (to === undefined || request === null) return;
+    // A peer that cannot be reached says nothing about how slow the line is.
+    if (!this.#net.send(to, encodeSnapshotMessage(request))) {
+      this.#silent.add(to);
+      this.#askAnother();
+      return;
+    }
+    const now = this.#net.mono();
+    if (this.#awaited.size === 0) this.#since = now;
+    this.#awaited.add(to);
+    this.#peer = to;
+    this.#isLost = false;
+    this.#deadline = now + this.#patience;
+  }
+}

@@ -1,0 +1,329 @@
+/**
+ * Catching up by snapshot, from both sides: serving nodes that were left behind, and pulling when this
+ * node was. In order: the small snapshot (./snapshot-pull.ts) is installed and the node takes part again;
+ * then what it left out is fetched (./ledger-fill.ts), and only then does the ledger count as complete.
+ * A node that cannot read its old ledger first makes sure that somebody has its records (./former-ledger.ts).
+ */
+
+import { fillStart } from '../../audit/fill.js';
+import type { Ledger } from '../../audit/ledger.js';
+import type { FormerLedger, LedgerOrigin, LedgerStore } from '../../audit/storage.js';
+import type { RaftLimits } from '../../raft/driver-api.js';
+import type { RaftLogStore } from '../../raft/storage.js';
+import { DEFAULT_LIMITS } from '../../raft/timing.js';
+import { durNs, NS_PER_S, type DurNs } from '../../time/types.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import type { MembershipStep } from '../../verify/members/membership-chain.js';
+import type { Environment } from '../environment.js';
+import { PULL_RATE, type BulkPeers } from './bulk-request.js';
+import { RecordsSearch } from './former-ledger.js';
+import { LedgerFill } from './ledger-fill.js';
+import { answersRepair, LogRepair, type LogRepairDeps } from './log-repair.js';
+import { decodeSnapshotMessage, isAboutDocuments, type DocumentMessage } from './snapshot-messages.js';
+import { SnapshotPull, type ProvenSnapshot } from './snapshot-pull.js';
+import { encodeKept, type RecordedState } from '../../audit/kept-snapshot.js';
+import { SnapshotServer } from './snapshot-server.js';
+
+/** How often the digest of the replicated state becomes a record: by bytes of applied entries, and by time if there were any. */
+export interface DigestPace {
+  readonly bytes: number;
+  readonly interval: DurNs;
+}
+
+const DIGEST_INTERVAL = 600n * NS_PER_S;
+
+/**
+ * Logs are trimmed no further than a proven snapshot reaches, so digests are recorded as often as logs are to be trimmed.
+ */
+export function digestPace(limits: RaftLimits): DigestPace {
+  const { trimBytes, trimIntervalNs } = { ...DEFAULT_LIMITS, ...limits };
+  const trim = BigInt(trimIntervalNs);
+  return { bytes: trimBytes, interval: durNs(trim < DIGEST_INTERVAL ? trim : DIGEST_INTERVAL) };
+}
+
+/** A proposed digest that was not applied by then is proposed again. */
+const DIGEST_PATIENCE = 5n * NS_PER_S;
+
+export interface CatchUpDeps {
+  readonly environment: Pick<Environment, 'mono' | 'timers' | 'transport' | 'verifier'>;
+  readonly store: LedgerStore;
+  readonly ledger: Ledger;
+  readonly origin: LedgerOrigin | null;
+  /** The snapshot that this node kept for others. */
+  readonly kept: RecordedState | null;
+  /** False for a ledger that holds nothing but its birth. */
+  readonly begun: boolean;
+  readonly pace: DigestPace;
+  /** Bytes a second to pull; `PULL_RATE` by default. */
+  readonly rate?: number | undefined;
+  readonly peers: () => readonly string[];
+  /** Whose lines publish a checkpoint after these changes of the members; of the first ones if they do not hold. */
+  readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
+  /** How the members changed until a checkpoint of this size. */
+  readonly members: (size: number) => readonly MembershipStep[];
+  readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
+  readonly appliedIndex: () => number;
+  /** Payload bytes of the entries that were applied since this node started. */
+  readonly appliedBytes: () => number;
+  readonly log: () => { readonly firstIndex: number; readonly appliedIndex: number; readonly term: number };
+  readonly readLog: RaftLogStore['read'];
+  /** Not null: the log is damaged and can be repaired in place. */
+  readonly repair: LogRepairDeps | null;
+  readonly proposeDigest: () => void;
+  /** Ends this life of the node's parts and begins another one with the snapshot. */
+  readonly install: (snapshot: ProvenSnapshot) => void;
+  /** Every record since the birth is here, verified and durable. */
+  readonly completed: () => void;
+  /** Null: a peer has the records that this node cannot read any more; else nobody has, and this is what helps. */
+  readonly recordsSought: (remedy: string | null) => void;
+  /** What peers say of documents comes on the same lane. */
+  readonly documents?: ((from: string, message: DocumentMessage) => void) | undefined;
+  readonly diverged: (detail: string) => void;
+  readonly fatal: (error: Error) => void;
+}
+
+export class CatchUp {
+  readonly #deps: CatchUpDeps;
+  readonly #server: SnapshotServer;
+  readonly #pull: SnapshotPull;
+  readonly #bulk: BulkPeers;
+  /** Not null until somebody has the records of the ledger that this node cannot read. */
+  #search: { readonly records: RecordsSearch; least: number } | null = null;
+  #fill: LedgerFill | null = null;
+  readonly #repair: LogRepair | null;
+  #digestAt: { index: number; bytes: number; time: bigint };
+  #proposedAt: bigint | null = null;
+
+  constructor(deps: CatchUpDeps) {
+    this.#deps = deps;
+    const { environment, store, ledger, origin, rate } = deps;
+    const { mono, timers, transport, verifier } = environment;
+    const bulk: BulkPeers = {
+      peers: deps.peers,
+      send: (to, message) => transport.send(to, 'bulk', 'snapshot', message),
+      mono,
+      timers,
+      rate: rate ?? PULL_RATE,
+    };
+    this.#bulk = bulk;
+    this.#digestAt = { index: deps.appliedIndex(), bytes: deps.appliedBytes(), time: mono() };
+    this.#server = new SnapshotServer({
+      ledger,
+      store,
+      newest: deps.newest,
+      members: deps.members,
+      log: deps.log,
+      readLog: deps.readLog,
+      complete: () => this.ledgerComplete,
+      send: bulk.send,
+      wanted: () => this.#propose(),
+      mono,
+    });
+    if (deps.kept !== null) this.#server.keep(deps.kept);
+    const { policyAfter, install, diverged } = deps;
+    this.#pull = new SnapshotPull({
+      ...bulk,
+      own: () => ledger.head(),
+      appliedIndex: deps.appliedIndex,
+      policyAfter,
+      verifier,
+      install,
+      diverged,
+    });
+    this.#repair =
+      deps.repair === null
+        ? null
+        : new LogRepair(bulk, {
+            ...deps.repair,
+            trimmed: (firstIndex) => this.#trimmed(firstIndex),
+            repaired: () => this.#repaired(),
+          });
+    if (origin === null || origin.next === null) return;
+    this.#fill = new LedgerFill(
+      { ...origin, next: origin.next },
+      {
+        ...bulk,
+        ledger,
+        store,
+        done: () => {
+          this.#fill = null;
+          deps.completed();
+        },
+        fatal: deps.fatal,
+      },
+    );
+  }
+
+  get ledgerComplete(): boolean {
+    return this.#fill === null && !this.behind;
+  }
+
+  /** This node lacks entries that no log holds for it. */
+  get behind(): boolean {
+    return this.#pull.active || this.#search !== null || this.#former !== null;
+  }
+
+  /** The ledger that this node cannot read and has not left. */
+  get #former(): FormerLedger | null {
+    const { former = null } = this.#deps.store;
+    return former?.leave == null ? null : former;
+  }
+
+  /** The newest snapshot that this node can prove to others. */
+  get proven(): RecordedState | null {
+    return this.#server.proven;
+  }
+
+  start(): void {
+    this.#fill?.start();
+    this.#repair?.start();
+  }
+
+  /** Apply made the digest of a state a record. */
+  recorded(state: RecordedState): void {
+    const { appliedBytes, environment } = this.#deps;
+    this.#digestAt = { index: state.index, bytes: appliedBytes(), time: environment.mono() };
+    this.#proposedAt = null;
+    this.#server.keep(state);
+  }
+
+  /** Nothing below this entry can be had from logs. */
+  needed(firstIndex: number): void {
+    const former = this.#former;
+    if (this.#search !== null) this.#search.least = Math.max(this.#search.least, firstIndex - 1);
+    else if (former === null) this.#pull.start(firstIndex - 1);
+    else this.#search = { records: this.#searchFor(former), least: firstIndex - 1 };
+  }
+
+  #searchFor(former: FormerLedger): RecordsSearch {
+    const { recordsSought, fatal } = this.#deps;
+    return new RecordsSearch(this.#bulk, former, {
+      found: () => {
+        // Stopped meanwhile: the parts that come after this one go on with the new ledger.
+        if (this.#search === null) return;
+        const { least } = this.#search;
+        this.#search = null;
+        recordsSought(null);
+        this.#pull.start(least);
+      },
+      nobody: recordsSought,
+      fatal,
+    });
+  }
+
+  /**
+   * A peer's log no longer reaches back to the damage. Only a snapshot that holds more than
+   * this node has applied helps. It may never come, if too few nodes are left to prove one;
+   * so the repair goes on asking, since another peer may still have the entries.
+   */
+  #trimmed(firstIndex: number): void {
+    if (!this.#pull.active) this.needed(Math.max(firstIndex, this.#deps.appliedIndex() + 2));
+  }
+
+  /**
+   * A finished repair and an installed snapshot both restart the parts of the node, and
+   * only one of them may: a snapshot that is still being pulled is not needed any more.
+   */
+  #repaired(): void {
+    this.#pull.stop();
+    const { repair, fatal } = this.#deps;
+    if (repair === null) return;
+    const former = this.#former;
+    if (former === null) {
+      repair.repaired();
+      return;
+    }
+    const leave = (): void =>
+      former.leave?.((error) => {
+        if (error === null) repair.repaired();
+        else fatal(error);
+      });
+    // A log that begins with the first entry makes the ledger again, and nobody else has to have the records.
+    repair.store.load((error, log) => {
+      if (log === undefined) fatal(error ?? new Error('the log gave nothing'));
+      else if (log.firstIndex === 1) leave();
+      else repair.repaired();
+    });
+  }
+
+  receive(from: string, bytes: Uint8Array): void {
+    const message = decodeSnapshotMessage(bytes);
+    if (message === null) return;
+    if (isAboutDocuments(message)) this.#deps.documents?.(from, message);
+    else if (message.kind.startsWith('ask')) this.#server.receive(from, message);
+    else if (answersRepair(message)) this.#repair?.receive(from, message);
+    else if (this.#search !== null) this.#search.records.receive(message);
+    else if (this.#pull.active) this.#pull.receive(from, message);
+    else this.#fill?.receive(from, message);
+  }
+
+  /** The connection to a peer broke. */
+  lost(peer: string): void {
+    this.#pull.lost(peer);
+    this.#repair?.lost(peer);
+    this.#fill?.lost(peer);
+  }
+
+  /**
+   * @param leads whether this node is the one that proposes digests
+   * @param erasure the last entry that erased something: logs and backups can do without what came before once a snapshot holds it
+   */
+  tick(leads: boolean, erasure = 0): void {
+    this.#search?.records.tick();
+    this.#pull.tick();
+    this.#repair?.tick();
+    if (!this.#pull.active) this.#fill?.tick();
+    if (!leads) return;
+    const { appliedBytes, appliedIndex, environment, pace } = this.#deps;
+    const { index, bytes, time } = this.#digestAt;
+    const isDue = appliedBytes() - bytes >= pace.bytes || environment.mono() - time >= pace.interval;
+    // The digest's own entry and its checkpoint are no reason for another.
+    if (index < erasure || (isDue && appliedIndex() - index > 3)) this.#propose();
+  }
+
+  stop(): void {
+    this.#search = null;
+    this.#pull.stop();
+    this.#repair?.stop();
+    this.#fill?.stop();
+  }
+
+  /** Replaces the ledger's image by the snapshot: one write, then a sync. */
+  write({ image, term, kept, checkpoint }: ProvenSnapshot, done: (error: Error | null) => void): void {
+    const { store, ledger, origin, begun } = this.#deps;
+    const { size, appliedIndex, appliedTime } = image;
+    const whole = origin === null || origin.next === null;
+    // A prefix that was itself still being filled is fetched again.
+    const present = begun ? Math.min(size, whole ? ledger.size : origin.present) : 0;
+    store.write(
+      {
+        bundles: [],
+        tiles: [],
+        bodies: [],
+        checkpoints: [checkpoint],
+        image,
+        // The log will begin behind it, so this node must be able to hand it on.
+        kept: encodeKept(kept),
+        origin: {
+          appliedIndex,
+          appliedTerm: term,
+          time: appliedTime,
+          size,
+          present,
+          next: fillStart(size, present),
+        },
+      },
+      (error) => {
+        if (error === null) store.sync(done);
+        else done(error);
+      },
+    );
+  }
+
+  #propose(): void {
+    const now = this.#deps.environment.mono();
+    if (this.#proposedAt !== null && now - this.#proposedAt < DIGEST_PATIENCE) return;
+    this.#proposedAt = now;
+    this.#deps.proposeDigest();
+  }
+}

@@ -1,0 +1,306 @@
+/**
+ * Sees to it that this node has the documents that records name, and no others: it fetches what it lacks from the other nodes, piece by
+ * piece, and removes what was erased. Apply cannot see files, so whoever proposes an order that names some waits first until a majority
+ * has them on disk (`spread`): then no single disk can lose one that the log speaks of.
+ */
+
+import type { RegisterState } from '../../authority/entries/register-state.js';
+import { hexOf } from '../../base/bytes.js';
+import { durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
+import { BulkRequest } from './bulk-request.js';
+import type { DocumentPiece, DocumentStore } from '../environment.js';
+import { encodeSnapshotMessage, PART_BYTES, type DocumentMessage } from './snapshot-messages.js';
+
+/** Bytes a second that a node fetches: audits under way must not feel it. */
+const RATE = 4 << 20;
+/** How often peers are asked again whether they have a document. */
+const ASK_AGAIN = durNs(NS_PER_S);
+/** A start does not wait for thousands of documents to be gone through. */
+const FIRST_LOOK = 3n * NS_PER_S;
+const TIDY_EVERY = 3600n * NS_PER_S;
+/** Documents that peers asked this node to take and that no record names yet. */
+const MAX_OFFERED = 1_024;
+
+export interface DocumentsDeps {
+  readonly store: DocumentStore;
+  readonly register: () => RegisterState;
+  /** Members without this node. */
+  readonly peers: () => readonly string[];
+  /** Members of whom a majority has to have a document. */
+  readonly voters: () => readonly string[];
+  readonly node: string;
+  /** A message of ./snapshot-messages.ts. @returns false if the peer cannot be reached now */
+  readonly send: (to: string, message: Uint8Array) => boolean;
+  readonly mono: () => MonoNs;
+  readonly timers: Timers;
+}
+
+/** How far documents have come: who has all of them, and how many voters must. */
+export interface Spread {
+  readonly holders: readonly string[];
+  readonly needed: number;
+}
+
+export const isSpread = ({ holders, needed }: Spread): boolean => holders.length >= needed;
+
+interface Waiting {
+  readonly hashes: readonly Uint8Array[];
+  readonly until: bigint;
+  readonly done: (spread: Spread) => void;
+}
+
+export class Documents {
+  readonly #deps: DocumentsDeps;
+  readonly #request: BulkRequest;
+  /** What is to be fetched, by hash, the next one first, with those who said that they have it. */
+  readonly #missing = new Map<string, { readonly hash: Uint8Array; readonly sources: Set<string> }>();
+  /** Who wants to hear when this node has a document. */
+  readonly #askers = new Map<string, Set<string>>();
+  /** Which peers have a document, for those that somebody waits for. */
+  readonly #holders = new Map<string, Set<string>>();
+  #waiting: readonly Waiting[] = [];
+  /** Where the next piece of the first missing document begins. */
+  #at = 0;
+  #isStoring = false;
+  /** The newest leaf whose documents were looked at, and how long the lists were. */
+  #seen = { leaf: -1, documents: 0, erased: 0 };
+  readonly #lookFrom: bigint;
+  #askAt = 0n;
+  #tidyAt = 0n;
+  #problem: string | null = null;
+
+  constructor(deps: DocumentsDeps) {
+    this.#deps = deps;
+    const { mono, timers, send } = deps;
+    const net = { peers: () => this.#sources(), send, mono, timers, rate: RATE };
+    this.#request = new BulkRequest(net, () => this.#next());
+    this.#lookFrom = mono() + FIRST_LOOK;
+  }
+
+  /** Documents that records name and this node still lacks. */
+  get lacking(): number {
+    return [...this.#missing.keys()].filter((name) => this.#deps.register().documents.has(name)).length;
+  }
+
+  /** Why the last one could not be stored, as a sentence; null if it could. */
+  get problem(): string | null {
+    return this.#problem;
+  }
+
+  /** Another state took the place of the one before: all its documents are looked at again. */
+  restored(): void {
+    this.#seen = { leaf: -1, documents: 0, erased: 0 };
+  }
+
+  /** @param isCurrent this node has applied what the others have: an older state may call for the erasure of what was added anew */
+  tick(isCurrent: boolean): void {
+    const now = this.#deps.mono();
+    const mayLook = isCurrent && now >= this.#lookFrom;
+    if (mayLook) this.#look(now >= this.#askAt);
+    if (now >= this.#askAt) {
+      this.#askAt = now + ASK_AGAIN;
+      for (const { hashes } of this.#waiting) this.#want(hashes);
+    }
+    if (mayLook && now >= this.#tidyAt) {
+      this.#tidyAt = now + TIDY_EVERY;
+      const { documents } = this.#deps.register();
+      // What cannot be removed now can be an hour later.
+      this.#deps.store.tidy(
+        (name) => documents.has(name),
+        () => undefined,
+      );
+    }
+    if (this.#missing.size > 0 && !this.#isStoring) this.#request.tick();
+    this.#settle(now);
+  }
+
+  /** `done` as soon as a majority of the voters has these documents on disk, or when `patience` ends. */
+  spread(hashes: readonly Uint8Array[], patience: DurNs, done: (spread: Spread) => void): void {
+    const { store, mono } = this.#deps;
+    for (const hash of hashes) if (!store.has(hash)) this.#fetch(hash, null);
+    this.#waiting = [...this.#waiting, { hashes, until: mono() + patience, done }];
+    this.#want(hashes);
+    this.#settle(mono());
+  }
+
+  lost(peer: string): void {
+    this.#request.lost(peer);
+  }
+
+  receive(from: string, message: DocumentMessage): void {
+    switch (message.kind) {
+      case 'askDocument':
+        this.#serve(from, message.hash, message.at);
+        return;
+      case 'document':
+        this.#take(from, message.hash, message.piece);
+        return;
+      case 'wantDocuments':
+        for (const hash of message.hashes) this.#asked(from, hash);
+        return;
+      case 'haveDocuments':
+        for (const hash of message.hashes) {
+          this.#holders.get(hexOf(hash))?.add(from);
+          this.#missing.get(hexOf(hash))?.sources.add(from);
+        }
+        this.#settle(this.#deps.mono());
+    }
+  }
+
+  // ---- what records name ---------------------------------------------------------------------------------------------
+
+  /**
+   * The lists only grow at their ends, so that what was looked at is not looked at again.
+   * @param isThorough also if they are as long as before: one may have come and one gone
+   */
+  #look(isThorough: boolean): void {
+    const { documents, erased } = this.#deps.register();
+    const { leaf, ...sizes } = this.#seen;
+    if (!isThorough && documents.size === sizes.documents && erased.size === sizes.erased) return;
+    let newest = leaf;
+    for (const document of documents.values()) {
+      if (document.leaf <= leaf) continue;
+      newest = Math.max(newest, document.leaf);
+      if (!this.#deps.store.has(document.hash)) this.#fetch(document.hash, null);
+    }
+    for (const document of erased.values()) {
+      if (document.leaf <= leaf) continue;
+      newest = Math.max(newest, document.leaf);
+      this.#forget(document.hash);
+      this.#deps.store.erase(document.hash, (error) => {
+        if (error !== null) this.#problem = `an erased document is still on disk: ${error.message}`;
+      });
+    }
+    this.#seen = { leaf: newest, documents: documents.size, erased: erased.size };
+  }
+
+  // ---- fetching ------------------------------------------------------------------------------------------------------
+
+  #fetch(hash: Uint8Array, from: string | null): void {
+    const name = hexOf(hash);
+    const known = this.#missing.get(name);
+    if (known === undefined) this.#missing.set(name, { hash, sources: new Set(from === null ? [] : [from]) });
+    else if (from !== null) known.sources.add(from);
+    if (!this.#isStoring) this.#request.go();
+  }
+
+  #forget(hash: Uint8Array): void {
+    const [first] = this.#missing.keys();
+    const name = hexOf(hash);
+    if (first === name) this.#at = 0;
+    this.#missing.delete(name);
+  }
+
+  get #first(): { readonly hash: Uint8Array; readonly sources: ReadonlySet<string> } | undefined {
+    return this.#missing.values().next().value;
+  }
+
+  /** Those who say that they have it; everybody while nobody does. */
+  #sources(): readonly string[] {
+    const peers = this.#deps.peers();
+    const having = peers.filter((peer) => this.#first?.sources.has(peer));
+    return having.length > 0 ? having : peers;
+  }
+
+  #next(): DocumentMessage | null {
+    const first = this.#first;
+    return first === undefined || this.#isStoring
+      ? null
+      : { kind: 'askDocument', hash: first.hash, at: this.#at };
+  }
+
+  #take(from: string, hash: Uint8Array, piece: DocumentPiece | null): void {
+    const isNext = this.#first !== undefined && hexOf(this.#first.hash) === hexOf(hash);
+    if (this.#isStoring || !isNext || !this.#request.heard(from)) return;
+    if (piece?.at !== this.#at) {
+      this.#postpone(from, hash);
+      return;
+    }
+    this.#isStoring = true;
+    this.#deps.store.add(hash, piece, (error, have = 0) => {
+      this.#isStoring = false;
+      this.#problem = error === null ? null : error.message;
+      if (error !== null) this.#postpone(from, hash);
+      else {
+        this.#at = have;
+        if (have === piece.size) this.#stored(hash);
+        this.#request.answered(piece.bytes.length);
+      }
+    });
+  }
+
+  /** This peer does not have it, or its copy is damaged, or this disk is full: the others have their turn. */
+  #postpone(from: string, hash: Uint8Array): void {
+    const name = hexOf(hash);
+    const missing = this.#missing.get(name);
+    this.#forget(hash);
+    missing?.sources.delete(from);
+    // One that no record names yet may never be named: whoever needs it says so again.
+    const isNeeded = this.#deps.register().documents.has(name) || this.#waiting.length > 0;
+    if (missing !== undefined && (isNeeded || missing.sources.size > 0)) this.#missing.set(name, missing);
+    this.#request.useless();
+  }
+
+  #stored(hash: Uint8Array): void {
+    const name = hexOf(hash);
+    this.#forget(hash);
+    for (const asker of this.#askers.get(name) ?? [])
+      this.#say(asker, { kind: 'haveDocuments', hashes: [hash] });
+    this.#askers.delete(name);
+    this.#settle(this.#deps.mono());
+  }
+
+  #say(to: string, message: DocumentMessage): void {
+    this.#deps.send(to, encodeSnapshotMessage(message));
+  }
+
+  // ---- for others ----------------------------------------------------------------------------------------------------
+
+  #serve(to: string, hash: Uint8Array, at: number): void {
+    this.#deps.store.read(hash, at, PART_BYTES, (_error, piece = null) => {
+      this.#say(to, { kind: 'document', hash, piece });
+    });
+  }
+
+  #asked(from: string, hash: Uint8Array): void {
+    const name = hexOf(hash);
+    if (this.#deps.store.has(hash)) this.#say(from, { kind: 'haveDocuments', hashes: [hash] });
+    else if (this.#missing.has(name) || this.#missing.size < MAX_OFFERED) {
+      this.#askers.set(name, (this.#askers.get(name) ?? new Set()).add(from));
+      this.#fetch(hash, from);
+    }
+  }
+
+  // ---- until a majority has them -------------------------------------------------------------------------------------
+
+  #want(hashes: readonly Uint8Array[]): void {
+    for (const hash of hashes) {
+      const name = hexOf(hash);
+      if (!this.#holders.has(name)) this.#holders.set(name, new Set());
+    }
+    for (const peer of this.#deps.peers()) {
+      const unsure = hashes.filter((hash) => this.#holders.get(hexOf(hash))?.has(peer) !== true);
+      if (unsure.length > 0) this.#say(peer, { kind: 'wantDocuments', hashes: unsure });
+    }
+  }
+
+  #spreadOf(hashes: readonly Uint8Array[]): Spread {
+    const { node, store, voters } = this.#deps;
+    const has = (member: string, hash: Uint8Array): boolean =>
+      member === node ? store.has(hash) : this.#holders.get(hexOf(hash))?.has(member) === true;
+    const all = voters();
+    return {
+      holders: all.filter((member) => hashes.every((hash) => has(member, hash))),
+      needed: Math.floor(all.length / 2) + 1,
+    };
+  }
+
+  #settle(now: bigint): void {
+    if (this.#waiting.length === 0) return;
+    const waiting = this.#waiting.map((one) => ({ ...one, spread: this.#spreadOf(one.hashes) }));
+    const isOver = ({ spread, until }: (typeof waiting)[number]): boolean => isSpread(spread) || until <= now;
+    this.#waiting = waiting.filter((one) => !isOver(one));
+    if (this.#waiting.length === 0) this.#holders.clear();
+    for (const one of waiting) if (isOver(one)) one.done(one.spread);
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * A node whose ledger is in a database that this program cannot open (`FormerLedger` in src/audit/storage.ts) builds it anew.
+ *
+ * It leaves the old one only when a peer answers that has every record: if all nodes were started like this at once, each would otherwise
+ * install a snapshot from another one that lacks the old records as well. Until then it neither leads nor counts as complete. The old one
+ * is removed once the new one is whole, on the disk, and agrees with a published checkpoint that covers all that this node had cosigned.
+ */
+
+import type { FormerLedger, LedgerStore } from '../../audit/storage.js';
+import { NS_PER_S, type MonoNs } from '../../time/types.js';
+import type { Notifier } from '../environment.js';
+import type { BulkPeers } from './bulk-request.js';
+import type { Condition } from '../health/condition.js';
+import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
+
+const ASK_INTERVAL = NS_PER_S;
+/** Connections take a moment after a start; then the operator is told that nobody has the records. */
+const PATIENCE = 10n * NS_PER_S;
+/** Only a node with a complete ledger tells of bodies, and after this hash there are none to send. */
+const LAST_HASH = new Uint8Array(32).fill(0xff);
+
+export interface SearchListener {
+  /** Somebody has every record, and the old ledger is left. */
+  readonly found: () => void;
+  /** Nobody has answered so for a while. */
+  readonly nobody: (remedy: string) => void;
+  readonly fatal: (error: Error) => void;
+}
+
+/** Looks for a peer that has every record, and then leaves the old ledger. */
+export class RecordsSearch {
+  readonly #net: Pick<BulkPeers, 'peers' | 'send' | 'mono'>;
+  readonly #former: FormerLedger;
+  readonly #listener: SearchListener;
+  readonly #since: MonoNs;
+  #askAt = 0n;
+  #isTold = false;
+
+  constructor(
+    net: Pick<BulkPeers, 'peers' | 'send' | 'mono'>,
+    former: FormerLedger,
+    listener: SearchListener,
+  ) {
+    this.#net = net;
+    this.#former = former;
+    this.#listener = listener;
+    this.#since = net.mono();
+  }
+
+  tick(): void {
+    const now = this.#net.mono();
+    if (now < this.#askAt || this.#former.leave === null) return;
+    this.#askAt = now + ASK_INTERVAL;
+    const question = encodeSnapshotMessage({ kind: 'askBodies', after: LAST_HASH, size: this.#former.size });
+    for (const peer of this.#net.peers()) this.#net.send(peer, question);
+    if (this.#isTold || now - this.#since < PATIENCE) return;
+    this.#isTold = true;
+    this.#listener.nobody(this.#former.remedy);
+  }
+
+  receive(message: SnapshotMessage): void {
+    const { found, fatal } = this.#listener;
+    if (message.kind !== 'bodies') return;
+    this.#former.leave?.((error) => {
+      if (error === null) found();
+      else fatal(error);
+    });
+  }
+}
+
+/** @param remedy as `SearchListener.nobody` is told; null: somebody has them */
+export function noteRecordsSought(condition: Condition, node: string, remedy: string | null): void {
+  if (remedy === null) condition.clear('CATCHING_UP');
+  else
+    condition.note(
+      'CATCHING_UP',
+      `the ledger of ${node} is in a database that does not load here, and no other node has answered that it has all of its records; nothing was changed or lost. ${remedy}. Other nodes then fetch what they lack from this one`,
+    );
+}
+
+/** What must hold of the new ledger before the old one goes. */
+export interface NewLedger {
+  readonly isWhole: boolean;
+  /** Size of the newest published checkpoint that it agrees with. */
+  readonly publishedSize: number;
+}
+
+/** Removes the old ledger when the new one has all that it had. */
+export class FormerRemoval {
+  readonly #store: Pick<LedgerStore, 'former' | 'sync'>;
+  readonly #notifier: Notifier;
+  #isBegun = false;
+
+  constructor(store: Pick<LedgerStore, 'former' | 'sync'>, notifier: Notifier) {
+    this.#store = store;
+    this.#notifier = notifier;
+  }
+
+  look({ isWhole, publishedSize }: NewLedger): void {
+    const former = this.#store.former ?? null;
+    if (this.#isBegun || former === null || former.leave !== null) return;
+    if (!isWhole || publishedSize < Math.max(former.size, 1)) return;
+    this.#isBegun = true;
+    const tell = (message: string): void =>
+      this.#notifier.notify({ severity: 'info', code: 'LEDGER_MOVED', message });
+    this.#store.sync((unsynced) => {
+      // What failed ends the process elsewhere; the next one looks again.
+      if (unsynced !== null) return;
+      former.remove((error) =>
+        tell(
+          `the new ledger is whole and agrees with the published checkpoint of ${publishedSize} records; the old one ${
+            error === null ? 'was removed' : `cannot be removed: ${error.message}`
+          }`,
+        ),
+      );
+    });
+  }
+}

@@ -1,0 +1,249 @@
+/**
+ * Fetches what a snapshot left out, tile by tile, from any peer. Each piece is checked against
+ * the tree before it is stored. The position at which to resume after a crash is saved now and
+ * then, and only once everything before it is durable: otherwise a power cut could take away
+ * pieces but leave a position behind them, and nobody would ever fetch them again.
+ */
+
+import { checkBody, checkBundle, checkTile, fillAfter, fillRun } from '../../audit/fill.js';
+import type { Ledger } from '../../audit/ledger.js';
+import type { FillPosition, LedgerOrigin, LedgerStore, LedgerWrites } from '../../audit/storage.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { BulkRequest, type BulkPeers } from './bulk-request.js';
+import { MAX_BUNDLES, MAX_TILES, type SnapshotMessage } from './snapshot-messages.js';
+
+export interface LedgerFillDeps extends BulkPeers {
+  readonly ledger: Ledger;
+  readonly store: Pick<LedgerStore, 'write' | 'sync'>;
+  /** Everything is here, verified and durable. */
+  readonly done: () => void;
+  readonly fatal: (error: Error) => void;
+}
+
+/** The position is saved after as many bytes as the rate allows in this many seconds. */
+const SECONDS_PER_PLACE = 2;
+
+const NOTHING: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
+
+export class LedgerFill {
+  readonly #deps: LedgerFillDeps;
+  readonly #request: BulkRequest;
+  readonly #origin: LedgerOrigin;
+  #position: FillPosition;
+  /** Bytes stored since the position was saved. */
+  #sincePlace = 0;
+  /** Peers that say there are no more bodies after this position (true), or that gave no useful answer (false). */
+  readonly #ends = new Map<string, boolean>();
+  /** An answer is being checked or written. */
+  #busy = false;
+  #over = false;
+
+  constructor(origin: LedgerOrigin & { readonly next: FillPosition }, deps: LedgerFillDeps) {
+    this.#deps = deps;
+    this.#origin = origin;
+    this.#position = origin.next;
+    this.#request = new BulkRequest(deps, () => this.#next());
+  }
+
+  start(): void {
+    this.#request.go();
+  }
+
+  tick(): void {
+    if (!this.#busy && !this.#over) this.#request.tick();
+  }
+
+  lost(peer: string): void {
+    this.#request.lost(peer);
+  }
+
+  stop(): void {
+    this.#over = true;
+    this.#request.stop();
+  }
+
+  receive(from: string, message: SnapshotMessage): void {
+    if (this.#over || this.#busy || !this.#request.heard(from)) return;
+    const position = this.#position;
+    switch (message.kind) {
+      case 'tiles':
+        if (position.kind !== 'tile' || position.level !== message.level) return;
+        if (position.index === message.index) this.#checkTiles(position, message.tiles);
+        return;
+      case 'bundles':
+        if (position.kind !== 'bundle') return;
+        if (position.index === message.index) this.#checkBundles(position, message.bundles);
+        return;
+      case 'bodies':
+        if (position.kind !== 'body' || !equalBytes(position.after, message.after)) return;
+        this.#takeBodies(from, message);
+        return;
+      case 'none':
+        if (message.to !== this.#next()?.kind) return;
+        if (position.kind === 'body') this.#noMore(from, false);
+        else this.#request.useless();
+        return;
+      default:
+        return;
+    }
+  }
+
+  #next(): SnapshotMessage | null {
+    const position = this.#position;
+    if (this.#over || this.#busy) return null;
+    switch (position.kind) {
+      case 'tile': {
+        const { level, index } = position;
+        return { kind: 'askTiles', level, index, count: Math.min(MAX_TILES, this.#run(position)) };
+      }
+      case 'bundle': {
+        const count = Math.min(MAX_BUNDLES, this.#run(position));
+        return { kind: 'askBundles', index: position.index, count };
+      }
+      case 'body':
+        return { kind: 'askBodies', after: position.after, size: this.#origin.size };
+    }
+  }
+
+  #run(position: Exclude<FillPosition, { kind: 'body' }>): number {
+    return fillRun(position, this.#origin.size);
+  }
+
+  #checkTiles(position: Extract<FillPosition, { kind: 'tile' }>, tiles: readonly Uint8Array[]): void {
+    const { level } = position;
+    const right = tiles.slice(0, this.#run(position)).map((hashes, at) => ({
+      level,
+      index: position.index + at,
+      hashes,
+    }));
+    this.#inOrder(
+      right,
+      (tile, done) => checkTile(this.#deps.ledger, level, tile.index, tile.hashes, done),
+      () => {
+        const bytes = right.reduce((sum, { hashes }) => sum + hashes.length, 0);
+        this.#store({ ...NOTHING, tiles: right }, this.#after(position, right.length), bytes);
+      },
+    );
+  }
+
+  #checkBundles(position: Extract<FillPosition, { kind: 'bundle' }>, bundles: readonly Uint8Array[]): void {
+    const right: { readonly index: number; readonly leaves: readonly Uint8Array[] }[] = [];
+    const wanted = bundles.slice(0, this.#run(position));
+    this.#inOrder(
+      wanted,
+      (bundle, done) => {
+        const index = position.index + right.length;
+        checkBundle(this.#deps.ledger, index, bundle, (leaves) => {
+          if (leaves !== null) right.push({ index, leaves });
+          done(leaves !== null);
+        });
+      },
+      () => {
+        const bytes = wanted.reduce((sum, bundle) => sum + bundle.length, 0);
+        this.#store({ ...NOTHING, bundles: right }, this.#after(position, right.length), bytes);
+      },
+    );
+  }
+
+  #takeBodies(from: string, { after, bodies }: Extract<SnapshotMessage, { kind: 'bodies' }>): void {
+    const last = bodies.at(-1);
+    // A peer that keeps giving the same bodies would be asked for ever.
+    const isOnward = bodies.every(({ hash }, at) => hexOf(hash) > hexOf(bodies[at - 1]?.hash ?? after));
+    if (!isOnward || !bodies.every(checkBody)) this.#noMore(from, false);
+    else if (last === undefined) this.#noMore(from, true);
+    else {
+      this.#ends.clear();
+      const bytes = bodies.reduce((sum, body) => sum + body.bytes.length, 0);
+      this.#store({ ...NOTHING, bodies }, { kind: 'body', after: last.hash.slice() }, bytes);
+    }
+  }
+
+  /**
+   * The tree does not say how many bodies there are, and a single peer
+   * may lie: a second one must say so too, if there is any that can.
+   */
+  #noMore(from: string, knows: boolean): void {
+    this.#ends.set(from, knows);
+    const agreeing = [...this.#ends.values()].filter((says) => says).length;
+    const isAll = this.#request.answering.every((peer) => this.#ends.has(peer));
+    if (agreeing > 1 || (agreeing === 1 && isAll)) this.#finish();
+    else this.#request.useless();
+  }
+
+  #after(position: Exclude<FillPosition, { kind: 'body' }>, count: number): FillPosition {
+    return fillAfter(position, count, this.#origin.size, this.#origin.present);
+  }
+
+  /** One after the other; a wrong piece makes the whole answer useless. */
+  #inOrder<T>(
+    items: readonly T[],
+    check: (item: T, done: (right: boolean) => void) => void,
+    finished: () => void,
+  ): void {
+    this.#busy = true;
+    const one = (at: number): void => {
+      const item = items[at];
+      if (this.#over) return;
+      if (item === undefined) {
+        this.#busy = false;
+        if (items.length === 0) this.#request.useless();
+        else finished();
+        return;
+      }
+      check(item, (right) => {
+        if (right) {
+          one(at + 1);
+          return;
+        }
+        this.#busy = false;
+        if (!this.#over) this.#request.useless();
+      });
+    };
+    one(0);
+  }
+
+  #store(writes: LedgerWrites, next: FillPosition, bytes: number): void {
+    const goOn = (): void => {
+      this.#busy = false;
+      this.#position = next;
+      this.#request.answered(bytes);
+    };
+    this.#busy = true;
+    this.#sincePlace += bytes;
+    const isDue = this.#sincePlace >= SECONDS_PER_PLACE * this.#deps.rate;
+    this.#deps.store.write(
+      writes,
+      this.#told(() => {
+        if (isDue) this.#writePlace(next, goOn);
+        else goOn();
+      }),
+    );
+  }
+
+  #writePlace(next: FillPosition | null, done: () => void): void {
+    const { store } = this.#deps;
+    const write = (): void =>
+      store.write({ ...NOTHING, origin: { ...this.#origin, next } }, this.#told(done));
+    this.#sincePlace = 0;
+    store.sync(this.#told(write));
+  }
+
+  #finish(): void {
+    const { store, done } = this.#deps;
+    const finished = (): void => {
+      this.stop();
+      done();
+    };
+    this.#busy = true;
+    this.#writePlace(null, () => store.sync(this.#told(finished)));
+  }
+
+  /** What the disk answers: nothing follows after the end, or after an error. */
+  #told(task: () => void): (error: Error | null) => void {
+    return (error) => {
+      if (this.#over) return;
+      if (error === null) task();
+      else this.#deps.fatal(error);
+    };
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * The replicated state at a published checkpoint, proven by nothing but the genesis: what a backup holds, and what a restore begins with.
+ *
+ * Entries are applied to a snapshot until the tree has the size of the checkpoint. If it then has its root, the records are the published
+ * ones; one of them is the digest of the snapshot, so that is the published state. Who may sign follows from the genesis by signed steps.
+ */
+
+import type { RecordedState } from '../../audit/kept-snapshot.js';
+import { imageFault, Ledger } from '../../audit/ledger.js';
+import type { LedgerImage } from '../../audit/storage.js';
+import type { LedgerReader } from '../../audit/tile-reader.js';
+import type { DetachedBody } from '../../audit/types.js';
+import type { Authority } from '../../authority/api.js';
+import { birthAuthority, restoreAuthority, type AuthorityDeps } from '../../authority/authority.js';
+import { equalBytes } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import { applicable } from '../../raft/configuration.js';
+import { NO_BASE, type LogBase } from '../../raft/storage.js';
+import { logIndex, term, type Entry } from '../../raft/types.js';
+import { readStateDigestRecord } from '../../verify/log/audit-records.js';
+import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { policyAfter } from '../membership/member-history.js';
+
+export interface StateClaim {
+  /** Null: the entries begin with the birth. */
+  readonly kept: RecordedState | null;
+  /** From the one after the snapshot on. There may be more than are needed. */
+  readonly entries: readonly Entry[];
+  /** A signed note. */
+  readonly checkpoint: Uint8Array;
+}
+
+export interface PublishedState {
+  readonly checkpoint: Uint8Array;
+  /** Whatever it reads from the store, it checks against the published root. */
+  readonly ledger: Ledger;
+  readonly authority: Authority;
+  readonly image: LedgerImage;
+  /** The entry before `entries`. */
+  readonly base: LogBase;
+  /** Those that were needed. */
+  readonly entries: readonly Entry[];
+  /** What they carried. */
+  readonly bodies: readonly DetachedBody[];
+}
+
+export type StateVerdict =
+  { readonly ok: true; readonly state: PublishedState } | { readonly ok: false; readonly fault: string };
+
+type Beginning = Pick<PublishedState, 'ledger' | 'authority' | 'base'>;
+
+const refuse = (fault: string): StateVerdict => ({ ok: false, fault });
+
+/** @throws AuthorityError for a state machine that this program does not know */
+export function provePublished(
+  { kept, entries, checkpoint }: StateClaim,
+  genesis: Genesis,
+  store: LedgerReader,
+  deps: AuthorityDeps,
+): StateVerdict {
+  const signed = readCheckpoint(checkpoint)?.checkpoint;
+  if (signed === undefined) return refuse('its checkpoint cannot be read');
+  const beginning = kept === null ? born(genesis, store, deps) : snapshot(kept, genesis, store, deps);
+  if (beginning === null) return refuse('its snapshot does not match the record of its digest');
+  const { ledger, authority, base } = beginning;
+  const bodies: DetachedBody[] = [];
+  let isDigestMade = kept === null;
+  let count = 0;
+  for (const entry of entries) {
+    if (ledger.size >= signed.size) break;
+    if (entry.index !== base.index + ++count) return refuse('its entries do not follow its snapshot');
+    const given = applicable(entry);
+    const made = given === null ? null : authority.apply(given, ledger.size);
+    for (const leaf of made?.leaves ?? [])
+      if (ledger.append(leaf) === kept?.leafIndex) isDigestMade = count === 1 && equalBytes(leaf, kept.leaf);
+    bodies.push(...(made?.bodies ?? []));
+  }
+  if (ledger.size !== signed.size)
+    return refuse(`its entries lead to ${ledger.size} records, its checkpoint is of ${signed.size}`);
+  if (!equalBytes(ledger.head().root, signed.root))
+    return refuse('its entries lead to another tree than that of its checkpoint');
+  if (!isDigestMade) return refuse('no published record has the digest of its snapshot');
+  const policy = policyAfter(genesis, authority.membershipSteps(signed.size), deps.verifier);
+  const verdict = verifyCheckpoint(checkpoint, policy, deps.verifier);
+  if (!verdict.ok) return refuse(`its checkpoint is not published: ${verdict.reasons.join(', ')}`);
+  const needed = entries.slice(0, count);
+  const last = needed.at(-1) ?? base;
+  const image = ledger.image(last.index, last.time, authority.snapshot());
+  return { ok: true, state: { ...beginning, checkpoint, image, entries: needed, bodies } };
+}
+
+function born(genesis: Genesis, store: LedgerReader, deps: AuthorityDeps): Beginning {
+  const { authority, leaves } = birthAuthority(genesis, deps);
+  const ledger = Ledger.restore(null, store);
+  for (const leaf of leaves) ledger.append(leaf);
+  return { ledger, authority, base: NO_BASE };
+}
+
+function snapshot(
+  kept: RecordedState,
+  genesis: Genesis,
+  store: LedgerReader,
+  deps: AuthorityDeps,
+): Beginning | null {
+  const record = readStateDigestRecord(kept.leaf);
+  if (record?.index !== kept.index + 1 || !equalBytes(record.state, sha256(kept.state))) return null;
+  const image = { ...kept, appliedIndex: kept.index, appliedTime: record.time };
+  if (record.size !== kept.size || imageFault(image) !== null) return null;
+  return {
+    ledger: Ledger.restore(image, store),
+    authority: restoreAuthority(kept.state, genesis, deps),
+    base: { index: logIndex(kept.index), term: term(record.term), time: record.time },
+  };
+}

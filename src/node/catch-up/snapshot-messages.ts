@@ -1,0 +1,263 @@
+/**
+ * What nodes say to each other when one of them pulls what it lacks: a small snapshot in parts, then tiles, bundles and
+ * bodies. Requests and answers on the bulk lane; each may be lost or repeated, and an answer repeats what it answers.
+ */
+
+import { logIndex, term as asTerm, type Entry } from '../../raft/types.js';
+import { hashes, publicationBody, readPublication, type PublicationProof } from '../../audit/kept-snapshot.js';
+import type { DetachedBody } from '../../audit/types.js';
+import { orNull, asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { encode, type CborLimits, type CborObject } from '../../base/cbor.js';
+import type { DocumentPiece } from '../environment.js';
+import { MAX_LEAF_BYTES, TILE_WIDTH } from '../../audit/tiles.js';
+import { HASH_BYTES } from '../../verify/log/merkle.js';
+
+/** Why a snapshot may be believed: the record of its state's digest stands in a published log that continues its tree. */
+export interface SnapshotProof {
+  /** The record and its position. */
+  readonly leaf: Uint8Array;
+  readonly leafIndex: number;
+  readonly publication: PublicationProof;
+  /**
+   * The tree of as many leaves as the asker has, and that the snapshot's continues it. With its root, so that a wrong proof can
+   * be told from another history. Left out where there is nothing to continue.
+   */
+  readonly prefix?: { readonly root: Uint8Array; readonly path: readonly Uint8Array[] };
+}
+
+/** What nodes say of documents (./documents.ts). */
+export type DocumentMessage =
+  | { readonly kind: 'askDocument'; readonly hash: Uint8Array; readonly at: number }
+  /** Null: it is not here. */
+  | { readonly kind: 'document'; readonly hash: Uint8Array; readonly piece: DocumentPiece | null }
+  /** The sender has them, or knows who does: take them, and say so. */
+  | { readonly kind: 'wantDocuments'; readonly hashes: readonly Uint8Array[] }
+  | { readonly kind: 'haveDocuments'; readonly hashes: readonly Uint8Array[] };
+
+const documentKinds: readonly string[] = [
+  'askDocument',
+  'document',
+  'wantDocuments',
+  'haveDocuments',
+] satisfies DocumentMessage['kind'][];
+
+export const isAboutDocuments = (message: SnapshotMessage): message is DocumentMessage =>
+  documentKinds.includes(message.kind);
+
+export type SnapshotMessage =
+  | DocumentMessage
+  /** A snapshot of entry `least` or later; `have` leaves are in the asker's own tree. */
+  | { readonly kind: 'askSnapshot'; readonly least: number; readonly have: number }
+  | {
+      readonly kind: 'snapshot';
+      /** SHA-256 of the parts together: names them, and lets another peer's parts continue them. */
+      readonly digest: Uint8Array;
+      readonly length: number;
+      /** Term of the last entry that the snapshot holds. */
+      readonly term: number;
+      readonly have: number;
+      readonly proof: SnapshotProof;
+    }
+  | { readonly kind: 'askPart'; readonly digest: Uint8Array; readonly at: number }
+  | { readonly kind: 'part'; readonly digest: Uint8Array; readonly at: number; readonly bytes: Uint8Array }
+  | { readonly kind: 'askTiles'; readonly level: number; readonly index: number; readonly count: number }
+  /** Fewer than asked for are an answer too. */
+  | {
+      readonly kind: 'tiles';
+      readonly level: number;
+      readonly index: number;
+      readonly tiles: readonly Uint8Array[];
+    }
+  | { readonly kind: 'askBundles'; readonly index: number; readonly count: number }
+  | { readonly kind: 'bundles'; readonly index: number; readonly bundles: readonly Uint8Array[] }
+  /** Of the first `size` records; one who has fewer cannot know whether there are more bodies. */
+  | { readonly kind: 'askBodies'; readonly after: Uint8Array; readonly size: number }
+  /** No bodies: there are no more. */
+  | { readonly kind: 'bodies'; readonly after: Uint8Array; readonly bodies: readonly DetachedBody[] }
+  /** Committed entries from here on, for a node that repairs its log. */
+  | { readonly kind: 'askEntries'; readonly from: number }
+  | { readonly kind: 'entries'; readonly from: number; readonly entries: readonly Entry[] }
+  /** They are trimmed: a snapshot must come first. */
+  | { readonly kind: 'trimmed'; readonly from: number; readonly firstIndex: number }
+  | { readonly kind: 'none'; readonly to: SnapshotMessage['kind'] };
+
+const VERSION = 1;
+export const MAX_TILES = 32;
+export const MAX_BUNDLES = 16;
+/** A part, or a batch of bundles or bodies, stays around this many bytes. */
+export const PART_BYTES = 256 * 1024;
+export const MAX_NAMED = 1_024;
+
+/** The deepest are the orders about people within a step of the members, within a proof. */
+const LIMITS: CborLimits = { maxBytes: 64 * 1024 * 1024, maxDepth: 7 };
+const kinds = [
+  'askSnapshot',
+  'snapshot',
+  'askPart',
+  'part',
+  'askTiles',
+  'tiles',
+  'askBundles',
+  'bundles',
+  'askBodies',
+  'bodies',
+  'askEntries',
+  'entries',
+  'trimmed',
+  'none',
+  'askDocument',
+  'document',
+  'wantDocuments',
+  'haveDocuments',
+] as const satisfies readonly SnapshotMessage['kind'][];
+
+export function encodeSnapshotMessage(message: SnapshotMessage): Uint8Array {
+  switch (message.kind) {
+    case 'snapshot':
+      return encode({ v: VERSION, ...message, proof: proofBody(message.proof) });
+    case 'bodies':
+      return encode({
+        v: VERSION,
+        kind: message.kind,
+        after: message.after,
+        bodies: message.bodies.map(({ hash, salt, bytes }) => ({ hash, salt, bytes })),
+      });
+    case 'entries':
+      return encode({
+        v: VERSION,
+        kind: message.kind,
+        from: message.from,
+        entries: message.entries.map(({ term, kind, time, payload }) => ({ term, kind, time, payload })),
+      });
+    case 'document':
+      return encode({ v: VERSION, ...message, piece: message.piece && { ...message.piece } });
+    default:
+      return encode({ v: VERSION, ...message });
+  }
+}
+
+/** Null for anything that `encodeSnapshotMessage` would not have written. */
+export const decodeSnapshotMessage = (bytes: Uint8Array): SnapshotMessage | null =>
+  orNull(() => decodeMap(bytes, 'message', read, LIMITS));
+
+function read(reader: CborReader): SnapshotMessage {
+  reader.version(VERSION);
+  const kind = reader.oneOf('kind', kinds);
+  switch (kind) {
+    case 'askSnapshot':
+      return { kind, least: reader.uint('least'), have: reader.uint('have') };
+    case 'snapshot':
+      return {
+        kind,
+        digest: hash(reader, 'digest'),
+        length: reader.uint('length'),
+        term: reader.uint('term'),
+        have: reader.uint('have'),
+        proof: reader.map('proof', readProof),
+      };
+    case 'askPart':
+      return { kind, digest: hash(reader, 'digest'), at: reader.uint('at') };
+    case 'part':
+      return { kind, digest: hash(reader, 'digest'), at: reader.uint('at'), bytes: reader.bytes('bytes') };
+    case 'askTiles':
+      return {
+        kind,
+        level: reader.uint('level', 6),
+        index: reader.uint('index'),
+        count: reader.uint('count', MAX_TILES),
+      };
+    case 'tiles':
+      return {
+        kind,
+        level: reader.uint('level', 6),
+        index: reader.uint('index'),
+        tiles: blobs(reader, 'tiles', TILE_WIDTH * HASH_BYTES),
+      };
+    case 'askBundles':
+      return { kind, index: reader.uint('index'), count: reader.uint('count', MAX_BUNDLES) };
+    case 'bundles':
+      return {
+        kind,
+        index: reader.uint('index'),
+        bundles: blobs(reader, 'bundles', TILE_WIDTH * (MAX_LEAF_BYTES + 2)),
+      };
+    case 'askBodies':
+      return { kind, after: hash(reader, 'after'), size: reader.uint('size') };
+    case 'bodies':
+      return { kind, after: hash(reader, 'after'), bodies: reader.maps('bodies', readBody) };
+    case 'askEntries':
+      return { kind, from: reader.uint('from') };
+    case 'entries': {
+      const from = reader.uint('from');
+      let index = from;
+      return { kind, from, entries: reader.maps('entries', (entry) => readEntry(entry, index++)) };
+    }
+    case 'trimmed':
+      return { kind, from: reader.uint('from'), firstIndex: reader.uint('firstIndex') };
+    case 'none':
+      return { kind, to: reader.oneOf('to', kinds) };
+    case 'askDocument':
+      return { kind, hash: hash(reader, 'hash'), at: reader.uint('at') };
+    case 'document':
+      return {
+        kind,
+        hash: hash(reader, 'hash'),
+        piece: reader.value('piece') === null ? null : reader.map('piece', readPiece),
+      };
+    case 'wantDocuments':
+    case 'haveDocuments':
+      return {
+        kind,
+        hashes: reader.array(
+          'hashes',
+          (value, path) => asBytes(value, { length: HASH_BYTES }, path),
+          MAX_NAMED,
+        ),
+      };
+  }
+}
+
+const readPiece = (reader: CborReader): DocumentPiece => ({
+  salt: reader.bytes('salt', { length: 16 }),
+  size: reader.uint('size'),
+  at: reader.uint('at'),
+  bytes: reader.bytes('bytes', { max: PART_BYTES }),
+});
+
+const proofBody = (proof: SnapshotProof): CborObject => ({
+  leaf: proof.leaf,
+  leafIndex: proof.leafIndex,
+  publication: publicationBody(proof.publication),
+  prefix: proof.prefix && { ...proof.prefix },
+});
+
+const readProof = (reader: CborReader): SnapshotProof => ({
+  leaf: reader.bytes('leaf', { max: MAX_LEAF_BYTES }),
+  leafIndex: reader.uint('leafIndex'),
+  publication: reader.map('publication', readPublication),
+  ...(reader.has('prefix') ? { prefix: reader.map('prefix', readPrefix) } : {}),
+});
+
+const readPrefix = (reader: CborReader): NonNullable<SnapshotProof['prefix']> => ({
+  root: hash(reader, 'root'),
+  path: hashes(reader, 'path'),
+});
+
+const readEntry = (reader: CborReader, index: number): Entry => ({
+  index: logIndex(index),
+  term: asTerm(reader.uint('term')),
+  kind: reader.oneOf('kind', ['command', 'noop', 'config']),
+  time: reader.int64('time'),
+  payload: reader.bytes('payload'),
+});
+
+const readBody = (reader: CborReader): DetachedBody => ({
+  hash: hash(reader, 'hash'),
+  salt: reader.bytes('salt', { length: 16 }),
+  bytes: reader.bytes('bytes'),
+});
+
+const hash = (reader: CborReader, key: string): Uint8Array => reader.bytes(key, { length: HASH_BYTES });
+
+const blobs = (reader: CborReader, key: string, max: number): Uint8Array[] =>
+  reader.array(key, (value, path) => asBytes(value, { max }, path));

@@ -1,0 +1,203 @@
+/**
+ * Pulls the small snapshot when logs no longer hold what this node lacks: in parts, from any peer, going on with
+ * another one where the first stops. The caller installs it, once, when the proof holds; until then nothing changes.
+ */
+
+import type { RecordedState } from '../../audit/kept-snapshot.js';
+import type { LedgerImage } from '../../audit/storage.js';
+import type { TreeHead } from '../../audit/types.js';
+import type { MonoNs } from '../../time/types.js';
+import { readStateDigestRecord } from '../../verify/log/audit-records.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import type { MembershipStep } from '../../verify/members/membership-chain.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { BulkRequest, KEPT_FOR, type BulkPeers } from './bulk-request.js';
+import type { SnapshotMessage } from './snapshot-messages.js';
+import { MAX_SNAPSHOT_BYTES } from '../../audit/snapshot.js';
+import { verifySnapshot } from './small-snapshot.js';
+
+type Offer = Extract<SnapshotMessage, { kind: 'snapshot' }>;
+
+export interface ProvenSnapshot {
+  readonly image: LedgerImage;
+  readonly term: number;
+  /** As it is handed on. */
+  readonly kept: RecordedState;
+  readonly checkpoint: { readonly size: number; readonly note: Uint8Array };
+}
+
+export interface SnapshotPullDeps extends BulkPeers {
+  readonly own: () => TreeHead;
+  /** The last entry that this node has applied. */
+  readonly appliedIndex: () => number;
+  /** Whose lines publish a checkpoint after these changes of the members; of the first ones if they do not hold. */
+  readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
+  readonly verifier: SignatureVerifier;
+  readonly install: (snapshot: ProvenSnapshot) => void;
+  /** A quorum has signed another tree than this node's. */
+  readonly diverged: (detail: string) => void;
+}
+
+export class SnapshotPull {
+  readonly #deps: SnapshotPullDeps;
+  readonly #request: BulkRequest;
+  #least: number | null = null;
+  #offer: Offer | null = null;
+  /** Who gave the offer, or the last part, and when. */
+  #giver: { readonly peer: string; readonly at: MonoNs } | null = null;
+  /** Of what the parts belong to. */
+  #digest: Uint8Array = new Uint8Array(0);
+  #parts: Uint8Array = new Uint8Array(0);
+  #got = 0;
+  #over = false;
+
+  constructor(deps: SnapshotPullDeps) {
+    this.#deps = deps;
+    this.#request = new BulkRequest(deps, () => this.#next());
+  }
+
+  get active(): boolean {
+    return this.#least !== null;
+  }
+
+  /** A snapshot of this entry or a later one is needed. */
+  start(least: number): void {
+    if (this.#over || (this.#least !== null && this.#least >= least)) return;
+    this.#least = least;
+    this.#request.go();
+  }
+
+  tick(): void {
+    // Another leader's log reached further back: what was missing came as entries.
+    if (this.#least !== null && this.#deps.appliedIndex() >= this.#least) this.#forget();
+    if (this.active) this.#request.tick();
+  }
+
+  #forget(): void {
+    this.#least = null;
+    this.#offer = null;
+    this.#got = 0;
+    this.#parts = new Uint8Array(0);
+  }
+
+  lost(peer: string): void {
+    this.#request.lost(peer);
+  }
+
+  stop(): void {
+    this.#over = true;
+    this.#request.stop();
+  }
+
+  receive(from: string, message: SnapshotMessage): void {
+    if (this.#over || !this.#request.heard(from) || this.#least === null) return;
+    switch (message.kind) {
+      case 'snapshot':
+        this.#offered(from, message);
+        return;
+      case 'part':
+        this.#part(from, message);
+        return;
+      case 'none':
+        // What one peer no longer has, another may offer.
+        if (message.to === 'askPart' && !this.#waitsForAnother(from)) this.#offer = null;
+        if (message.to === 'askPart' || message.to === 'askSnapshot') this.#request.useless();
+        return;
+      default:
+        return;
+    }
+  }
+
+  /**
+   * Perhaps only the peer that is giving this snapshot still has it; the others have newer ones.
+   * While that peer is merely late, or its connection broken, their refusals do not end the transfer.
+   */
+  #waitsForAnother(peer: string): boolean {
+    const giver = this.#giver;
+    return giver !== null && giver.peer !== peer && this.#deps.mono() - giver.at < KEPT_FOR;
+  }
+
+  #next(): SnapshotMessage | null {
+    if (this.#least === null) return null;
+    if (this.#offer !== null) return { kind: 'askPart', digest: this.#offer.digest, at: this.#got };
+    return { kind: 'askSnapshot', least: this.#least, have: this.#deps.own().size };
+  }
+
+  #offered(from: string, offer: Offer): void {
+    const isOfUse = this.#lastEntryOf(offer) >= this.#needed && offer.have === this.#deps.own().size;
+    if (this.#offer !== null || offer.length > MAX_SNAPSHOT_BYTES || !isOfUse) {
+      this.#request.useless();
+      return;
+    }
+    // The same one again, from another peer or after a refusal in between: what is here already stays.
+    if (this.#parts.length !== offer.length || !equalBytes(this.#digest, offer.digest)) {
+      this.#parts = new Uint8Array(offer.length);
+      this.#got = 0;
+      this.#digest = offer.digest;
+    }
+    this.#offer = offer;
+    this.#giver = { peer: from, at: this.#deps.mono() };
+    if (this.#got === offer.length) this.#complete(offer);
+    else this.#request.answered(0);
+  }
+
+  #part(from: string, { digest, at, bytes }: Extract<SnapshotMessage, { kind: 'part' }>): void {
+    const offer = this.#offer;
+    if (offer === null || !equalBytes(digest, offer.digest) || at !== this.#got || bytes.length === 0) return;
+    if (at + bytes.length > offer.length) {
+      this.#request.useless();
+      return;
+    }
+    this.#parts.set(bytes, at);
+    this.#got += bytes.length;
+    this.#giver = { peer: from, at: this.#deps.mono() };
+    // The logs may have been trimmed beyond it meanwhile: the rest of it would be fetched in vain.
+    if (this.#lastEntryOf(offer) < this.#needed) this.#offer = null;
+    if (this.#got === offer.length && this.#offer !== null) this.#complete(offer);
+    else this.#request.answered(bytes.length);
+  }
+
+  /** The last entry that a snapshot must hold to be of use. */
+  get #needed(): number {
+    return Math.max(this.#least ?? 0, this.#deps.appliedIndex() + 1);
+  }
+
+  /** As its peer says: what is installed is proven. */
+  #lastEntryOf({ proof }: Offer): number {
+    return (readStateDigestRecord(proof.leaf)?.index ?? 0) - 1;
+  }
+
+  #complete(offer: Offer): void {
+    const { own, policyAfter, verifier } = this.#deps;
+    if (own().size !== offer.have) {
+      // Entries came from another leader meanwhile, and the proof is
+      // about the tree before them: only a new proof is needed.
+      this.#offer = null;
+      this.#request.answered(0);
+      return;
+    }
+    const verdict = equalBytes(sha256(this.#parts), offer.digest)
+      ? verifySnapshot(this.#parts, offer.proof, own(), policyAfter, verifier)
+      : ({ ok: false, fault: 'its parts do not make it', diverged: false } as const);
+    if (verdict.ok && verdict.image.appliedIndex >= this.#needed) {
+      this.stop();
+      const { image, term, publishedSize } = verdict;
+      const { leaf, leafIndex, publication } = offer.proof;
+      this.#deps.install({
+        image,
+        term,
+        kept: { ...image, index: image.appliedIndex, term, leaf, leafIndex, proof: publication },
+        checkpoint: { size: publishedSize, note: publication.note },
+      });
+      return;
+    }
+    this.#offer = null;
+    this.#got = 0;
+    this.#parts = new Uint8Array(0);
+    if (!verdict.ok && verdict.diverged) {
+      this.stop();
+      this.#deps.diverged(verdict.fault);
+    } else this.#request.useless();
+  }
+}

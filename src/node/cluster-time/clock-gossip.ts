@@ -1,0 +1,37 @@
+/**
+ * Tells the peers what this node's clock says, and hears what theirs say: what a leader's jump of cluster time is checked
+ * against (./cluster-time.ts).
+ */
+
+import { durNs, NS_PER_MS, type ClockReading } from '../../time/types.js';
+import type { Environment } from '../environment.js';
+import { type ClusterTime, decodeClockWord, encodeClockWord } from './cluster-time.js';
+
+/** A clock word is repeated this often: peers keep it for five seconds. A change of state is told at once. */
+const INTERVAL = durNs(500n * NS_PER_MS);
+
+export class ClockWords {
+  readonly #env: Pick<Environment, 'mono' | 'transport'>;
+  readonly #clusterTime: ClusterTime;
+  /** The last word that was sent. */
+  #said: Pick<ClockReading, 'state' | 'mono'> | null = null;
+
+  constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime) {
+    this.#env = env;
+    this.#clusterTime = clusterTime;
+  }
+
+  /** @param peers names, without this node */
+  say(reading: ClockReading, peers: readonly string[]): void {
+    const { state, mono } = reading;
+    if (state === this.#said?.state && mono - this.#said.mono < INTERVAL) return;
+    this.#said = { state, mono };
+    const word = encodeClockWord(reading);
+    for (const peer of peers) this.#env.transport.send(peer, 'control', 'clock', word);
+  }
+
+  heard(from: string, bytes: Uint8Array): void {
+    const word = decodeClockWord(bytes);
+    if (word !== null) this.#clusterTime.heard(from, word, this.#env.mono());
+  }
+}

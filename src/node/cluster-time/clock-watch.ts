@@ -1,0 +1,82 @@
+/**
+ * Turns what the clock does into records: every change of its state, as this node's testimony, with
+ * the reason that the clock gave. Stopping to measure and to issue does not wait for the record;
+ * sessions and issuance read the clock themselves.
+ *
+ * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A
+ * change that readings keep showing without an event is recorded as it was seen, without a reason.
+ */
+
+import { isServing } from '../../clock/core/peer-relation.js';
+import { readable } from '../../time/length-text.js';
+import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '../../time/types.js';
+import type { Notifier } from '../environment.js';
+import type { Testimony } from '../proposing/node-commands.js';
+
+/** A change of state. `reason` is null, and `detail` empty, if the clock did not tell of it. */
+export interface ClockChange {
+  readonly from: ClockState;
+  readonly to: ClockState;
+  /** The epoch that holds from then on. */
+  readonly epoch: number;
+  readonly reason: string | null;
+  readonly detail: string;
+}
+
+/** A reading may show a change before its event arrives, on a busy host by this much. */
+const EVENT_DUE_NS = 500n * NS_PER_MS;
+
+const isAlarming = (state: ClockState): boolean =>
+  state === 'disrupted' || state === 'outOfTolerance' || state === 'quarantined';
+
+/** Outlives the parts of a node: a state that is made anew is no change of the clock. */
+export class ClockWatch {
+  readonly #notifier: Notifier;
+  /** As the last record says. */
+  #state: ClockState = 'unsynchronised';
+  /** Since when readings say something else. */
+  #differsSince: MonoNs | null = null;
+  /** The last that the operator was told is that nothing is measured here. */
+  #alarmed = false;
+
+  constructor(notifier: Notifier) {
+    this.#notifier = notifier;
+  }
+
+  /** The clock tells of a change. @param reading as of now, the clock may have gone on since */
+  changed(change: ClockChange, reading: ClockReading, testimony: Testimony): void {
+    const { from, to, reason, detail } = change;
+    this.#state = to;
+    this.#differsSince = null;
+    testimony.clockTransition(change, reading);
+    if (this.#alarmed && isServing(to)) {
+      this.#alarmed = false;
+      this.#notifier.notify({
+        severity: 'info',
+        code: 'CLOCK_STATE',
+        message: `the clock is back: it went from ${from} to ${to}`,
+      });
+    }
+    if (!isAlarming(to)) return;
+    this.#alarmed = true;
+    const why = [reason, detail].filter((text) => text !== null && text !== '').join(': ');
+    const waits = to === 'quarantined' || reason === 'disputed' || reason === 'excessRate';
+    const remedy = waits ? ' until taactl clock release; compare it with another clock before that' : '';
+    this.#notifier.notify({
+      severity: 'alarm',
+      code: 'CLOCK_STATE',
+      message: `the clock went from ${from} to ${to}${why === '' ? '' : ` (${readable(why)})`}; nothing is measured or issued here${remedy}`,
+    });
+  }
+
+  look(reading: ClockReading, testimony: Testimony): void {
+    const { state, epoch, mono } = reading;
+    if (state === this.#state) {
+      this.#differsSince = null;
+      return;
+    }
+    this.#differsSince ??= mono;
+    if (mono - this.#differsSince < EVENT_DUE_NS) return;
+    this.changed({ from: this.#state, to: state, epoch, reason: null, detail: '' }, reading, testimony);
+  }
+}

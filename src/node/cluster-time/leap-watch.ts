@@ -1,0 +1,54 @@
+/**
+ * Compares the leap-second table that this node's clock uses with the approved one: with another it neither measures nor
+ * issues. The difference is told once, and so is its end.
+ */
+
+import type { Authority } from '../../authority/api.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
+import type { Refusal } from '../../wire/messages.js';
+import type { Notifier } from '../environment.js';
+import type { Testimony } from '../proposing/node-commands.js';
+
+export const LEAP_TABLE_NOT_APPROVED: Refusal = {
+  reason: 'LEAP_TABLE_NOT_APPROVED',
+  detail: 'the leap-second table of this node is not the approved one',
+};
+
+export class LeapWatch {
+  readonly #notifier: Notifier;
+  /** Check word of the table in use. Null in the simulator, whose clocks know no leap seconds. */
+  #inUse: string | null = null;
+  #told = false;
+
+  constructor(notifier: Notifier) {
+    this.#notifier = notifier;
+  }
+
+  use(hash: string): void {
+    this.#inUse = hash;
+  }
+
+  /** Before the first approval the approved table is the one that the program was built with. */
+  differs(authority: Authority): boolean {
+    const approved = authority.leap().table?.hash ?? builtinLeapTable.hash;
+    return this.#inUse !== null && this.#inUse !== approved;
+  }
+
+  look(authority: Authority, testimony: Testimony): void {
+    const differs = this.differs(authority);
+    if (differs === this.#told) return;
+    this.#told = differs;
+    if (!differs) {
+      const message = "this node's leap-seconds.list is the approved one now";
+      this.#notifier.notify({ severity: 'info', code: LEAP_TABLE_NOT_APPROVED.reason, message });
+      return;
+    }
+    const approved = authority.leap().table;
+    const message =
+      `this node's leap-seconds.list has the check word ${this.#inUse ?? ''}, approved is ` +
+      `${approved === null ? 'none but the built-in one' : `${approved.hash} (${approved.source})`}; ` +
+      'it neither measures nor issues: install the approved list here, or approve this one';
+    this.#notifier.notify({ severity: 'alarm', code: LEAP_TABLE_NOT_APPROVED.reason, message });
+    testimony.clockAnomaly('leapTableNotApproved', '', message);
+  }
+}

@@ -1,0 +1,379 @@
+/**
+ * The parts of a node that are made anew whenever its state is: at start, and when a snapshot is installed or a damaged log has been
+ * repaired. Each finds the others here, as soon as consensus has started; until then none asks for another one.
+ */
+
+import { Ledger } from '../audit/ledger.js';
+import type { LedgerImage, LedgerOrigin } from '../audit/storage.js';
+import type { Authority, AuthorityEvent } from '../authority/api.js';
+import { birthAuthority, restoreAuthority } from '../authority/authority.js';
+import { isServing } from '../clock/core/peer-relation.js';
+import { createRaft } from '../raft/driver.js';
+import type { Raft, RaftOptions } from '../raft/driver-api.js';
+import { incarnationOf } from '../raft/membership.js';
+import type { LogBase } from '../raft/storage.js';
+import { DEFAULT_LIMITS } from '../raft/timing.js';
+import { logIndex, nodeId, term, type Entry } from '../raft/types.js';
+import { durNs } from '../time/types.js';
+import { memberOf } from '../verify/members/membership.js';
+import type { Documents } from './catch-up/documents.js';
+import type { Environment } from './environment.js';
+import { Erasures } from './catch-up/erasures.js';
+import { knownMembership } from './membership/initial.js';
+import { CatchUp, digestPace } from './catch-up/catch-up.js';
+import { CaughtUp } from './health/caught-up.js';
+import type { ClockWords } from './cluster-time/clock-gossip.js';
+import type { ClusterTime } from './cluster-time/cluster-time.js';
+import type { Condition } from './health/condition.js';
+import { Issuance } from './sessions/issuance.js';
+import { noteRecordsSought } from './catch-up/former-ledger.js';
+import type { LastKnown } from './cluster-time/last-known.js';
+import type { LeapWatch } from './cluster-time/leap-watch.js';
+import type { RecordedState } from '../audit/kept-snapshot.js';
+import type { LogRepairDeps } from './catch-up/log-repair.js';
+import { policyAfter } from './membership/member-history.js';
+import { knownMembers, MemberEmptiedError, MembersKeeper } from './membership/reconciler.js';
+import type { NodeCoreOptions } from './node-api.js';
+import { Outcomes } from './sessions/outcomes.js';
+import { ParticipantWatch } from './membership/participant-watch.js';
+import type { OwnMeasurements } from './sessions/own-measurements.js';
+import { raftTransport } from './peer-messages.js';
+import { Proposals } from './proposing/proposals.js';
+import { Publication } from './publication.js';
+import { isReady } from './health/readiness.js';
+import { Holds } from './recovery/holds.js';
+import { Receipts } from './sessions/receipts.js';
+import { LEDGER_SYNC_INTERVAL, Replica } from './replica.js';
+import { SealedProposals } from './proposing/sealed-proposals.js';
+import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
+import type { Spool } from './proposing/spool.js';
+import { Testimony } from './proposing/node-commands.js';
+
+/** What outlives the parts: it is about this node, not about one of its states. */
+export interface Foundation {
+  readonly env: Environment;
+  readonly options: NodeCoreOptions;
+  /** Names this process. */
+  readonly run: Uint8Array;
+  readonly condition: Condition;
+  readonly clusterTime: ClusterTime;
+  readonly clockWords: ClockWords;
+  readonly leapWatch: LeapWatch;
+  readonly lastKnown: LastKnown;
+  readonly spool: Spool;
+  /** An audit under way goes on with a new state. */
+  readonly measured: OwnMeasurements;
+  /** Null: this node keeps none. */
+  readonly documents: Documents | null;
+  /** Those of the present life. */
+  readonly parts: () => Parts;
+}
+
+/** What happens in the parts and concerns the whole node. */
+export interface Reactions {
+  readonly event: (event: AuthorityEvent, entry: Entry) => void;
+  readonly grown: (size: number) => void;
+  readonly install: (snapshot: ProvenSnapshot) => void;
+}
+
+/** The state to begin with, as the disk has it. */
+export interface Beginning {
+  readonly image: LedgerImage | null;
+  readonly origin: LedgerOrigin | null;
+  readonly kept: RecordedState | null;
+  /** Not null: the log is damaged and can be repaired in place. */
+  readonly repair: LogRepairDeps | null;
+}
+
+export class Parts {
+  readonly #node: Foundation;
+  readonly #reactions: Reactions;
+  readonly authority: Authority;
+  readonly ledger: Ledger;
+  readonly raft: Raft;
+  readonly caughtUp: CaughtUp;
+  readonly proposals: Proposals;
+  readonly sealed: SealedProposals;
+  readonly testimony: Testimony;
+  readonly publication: Publication;
+  readonly receipts: Receipts;
+  readonly issuance: Issuance;
+  readonly replica: Replica;
+  readonly outcomes: Outcomes;
+  readonly catchUp: CatchUp;
+  readonly members: MembersKeeper;
+  readonly holds: Holds;
+  readonly erasures = new Erasures();
+
+  constructor(node: Foundation, beginning: Beginning, reactions: Reactions) {
+    this.#node = node;
+    this.#reactions = reactions;
+    const { env, run, spool, measured, options } = node;
+    const { genesis, statements } = options;
+    const { image, origin } = beginning;
+    this.ledger = Ledger.restore(image, env.storage.ledger);
+    const deps = { verifier: env.verifier, statements };
+    const born = image === null ? birthAuthority(genesis, deps) : null;
+    for (const leaf of born?.leaves ?? []) this.ledger.append(leaf);
+    const authority = born?.authority ?? restoreAuthority((image as LedgerImage).state, genesis, deps);
+    this.authority = authority;
+    this.raft = createRaft(this.#raftOptions(image?.appliedIndex ?? 0, origin));
+    this.caughtUp = new CaughtUp(this.raft);
+    const proposals = new Proposals(this.raft, env.timers, env.mono, (duration) =>
+      options.observer?.committed(duration),
+    );
+    this.proposals = proposals;
+    const version = (): number => authority.stateMachineVersion();
+    const sealed = new SealedProposals(proposals, env.signer, version, () => this.replica.appliedIndex);
+    this.sealed = sealed;
+    this.testimony = new Testimony(
+      options.node,
+      run,
+      env.random,
+      { proposals, sealed },
+      spool,
+      version,
+      measured,
+    );
+    this.publication = this.#publication();
+    this.receipts = new Receipts(authority, this.ledger, this.publication, statements);
+    this.issuance = this.#issuance();
+    this.replica = this.#replica(beginning);
+    this.outcomes = this.#outcomes();
+    this.catchUp = this.#catchUp(beginning);
+    this.members = this.#members();
+    this.holds = new Holds(authority, this.ledger);
+    node.documents?.restored();
+  }
+
+  /** After anything that may have made a next step possible. */
+  advance(): void {
+    this.outcomes.advance();
+    this.issue();
+    this.members.advance();
+    this.holds.advance();
+  }
+
+  /**
+   * Until the node has caught up, audits seem to be waiting although the
+   * rest of the log has already confirmed them: they would be voided.
+   */
+  issue(): void {
+    if (this.caughtUp.isSo) this.issuance.advance();
+  }
+
+  /** From here on they ask nothing of the disk and say nothing to anybody. */
+  halt(): void {
+    this.catchUp.stop();
+    this.publication.stop();
+    this.raft.stop();
+  }
+
+  #raftOptions(appliedIndex: number, origin: LedgerOrigin | null): RaftOptions {
+    const { env, options, clockWords, clusterTime, condition } = this.#node;
+    const { genesis, node, incarnation, timing, seed, hooks } = options;
+    const participants = new ParticipantWatch(node, env.notifier);
+    return {
+      id: nodeId(node),
+      clusterId: genesis.clusterId,
+      incarnation: incarnationOf(incarnation),
+      membership: knownMembership(this.authority.membership(), genesis, appliedIndex),
+      store: env.storage.log,
+      transport: raftTransport(env.transport, {
+        checkpoint: (from, bytes) => this.publication.receive(from, bytes),
+        clock: (from, bytes) => clockWords.heard(from, bytes),
+        snapshot: (from, bytes) => this.catchUp.receive(from, bytes),
+        lost: (peer) => {
+          this.catchUp.lost(peer);
+          this.#node.documents?.lost(peer);
+        },
+      }),
+      timers: env.timers,
+      mono: env.mono,
+      seed,
+      timing,
+      limits: options.limits ?? DEFAULT_LIMITS,
+      appliedIndex: logIndex(appliedIndex),
+      installed: origin === null ? null : baseOf(origin),
+      ready: () => this.#isReady(),
+      stamp: (previous) => clusterTime.stamp(previous),
+      apply: (entries) => this.#apply(entries),
+      mayLead: () => condition.unable === null && !condition.diverged && !this.catchUp.behind,
+      onEvent: (event) => {
+        if (event.kind === 'role') hooks.role?.(event.role, event.term);
+        if (event.kind === 'snapshotNeeded') this.catchUp.needed(event.firstIndex);
+        if (event.kind === 'persisted') options.observer?.synced(durNs(event.durationNs));
+        participants.happened(event);
+      },
+      onFatal: hooks.fatal,
+    };
+  }
+
+  #isReady(): boolean {
+    const { env, options, condition } = this.#node;
+    const { commitIndex, appliedIndex } = this.raft.status();
+    return isReady({
+      kind: memberOf(this.authority.membership().current, options.node)?.kind,
+      ledgerComplete: this.catchUp.ledgerComplete,
+      diverged: condition.diverged,
+      publishedSize: this.publication.publishedSize,
+      backlog: commitIndex - appliedIndex,
+      clockServes: isServing(env.clockReading().state),
+    });
+  }
+
+  #apply(entries: readonly Entry[]): void {
+    const { env, options, clusterTime } = this.#node;
+    for (const entry of entries) options.hooks.applied?.(entry);
+    this.replica.apply(entries);
+    const last = entries.at(-1);
+    if (last !== undefined) clusterTime.observed(last.time, env.mono());
+    this.advance();
+  }
+
+  #publication(): Publication {
+    const { env, options } = this.#node;
+    const { node, hooks } = options;
+    const { authority } = this;
+    const members = {
+      policyAt: (size: number) => authority.checkpointPolicy(size),
+      names: () => knownMembers(authority.membership()).map(({ id }) => id),
+    };
+    return new Publication(env, members, node, this.ledger, () => authority.policy().taaStop, {
+      published: (size, note) => {
+        this.replica.keepCheckpoint(size, note);
+        if (this.catchUp.proven !== null) this.replica.keepSnapshot(this.catchUp.proven);
+        hooks.published?.(size);
+        this.outcomes.advance();
+      },
+      diverged: (detail) => this.#diverged(detail),
+      fork: (peer, evidence) => this.testimony.forkEvidence(peer, evidence),
+      complete: () => this.catchUp.ledgerComplete,
+      fatal: hooks.fatal,
+    });
+  }
+
+  /** This node's tree is not the one that others signed. */
+  #diverged(detail: string): void {
+    if (this.#node.condition.note('LEDGER_DIVERGED', detail)) this.testimony.diverged(detail);
+  }
+
+  #issuance(): Issuance {
+    const { env, options, run, measured, leapWatch } = this.#node;
+    return new Issuance(env, this.authority, options.node, run, this.testimony, {
+      step: (kind, audit) => options.hooks.step?.(kind, audit),
+      mayIssue: (reading) => reading.leap !== 'doubtful' && !leapWatch.differs(this.authority),
+      isOwn: (facts) => measured.has(facts),
+    });
+  }
+
+  #outcomes(): Outcomes {
+    const { node, hooks } = this.#node.options;
+    return new Outcomes(
+      {
+        current: (audit) => this.authority.audit(audit.device, audit.sequence),
+        publishedSize: () => this.publication.publishedSize,
+        wanted: () => this.publication.wanted(),
+        receipt: (audit, done) => {
+          hooks.step?.('deliver', audit);
+          this.receipts.of(audit, (_error, receipt) => done(receipt ?? null));
+        },
+      },
+      node,
+    );
+  }
+
+  /** Told when what is durable has changed, and when the ledger has become complete. */
+  #tellPosition(): void {
+    this.raft.ledgerPosition(logIndex(this.replica.durableIndex), this.catchUp.ledgerComplete);
+  }
+
+  #replica({ image, kept }: Beginning): Replica {
+    const { env, options } = this.#node;
+    const { hooks, ledgerSync = LEDGER_SYNC_INTERVAL } = options;
+    const from = {
+      appliedIndex: image?.appliedIndex ?? 0,
+      appliedTime: image?.appliedTime ?? 0n,
+      keptIndex: kept?.index ?? 0,
+    };
+    const { authority, ledger } = this;
+    return new Replica(authority, ledger, env.storage.ledger, env.mono, env.timers, from, ledgerSync, {
+      boundary: (head) => {
+        hooks.boundary?.(head);
+        this.publication.boundary(head);
+      },
+      event: (event, entry) => {
+        hooks.event?.(event, entry);
+        this.proposals.applied(event, entry);
+        if (event.kind === 'membershipChanged') this.members.changed();
+        if (event.kind === 'membershipAnomaly')
+          env.notifier.notify({ severity: 'alarm', code: 'MEMBERSHIP_ANOMALY', message: event.detail });
+        this.#reactions.event(event, entry);
+      },
+      grown: this.#reactions.grown,
+      recorded: (state) => this.catchUp.recorded(state),
+      synced: () => this.#tellPosition(),
+      fatal: hooks.fatal,
+    });
+  }
+
+  #catchUp({ image, origin, kept, repair }: Beginning): CatchUp {
+    const { env, options, condition } = this.#node;
+    const { genesis, hooks } = options;
+    const { replica, ledger } = this;
+    return new CatchUp({
+      environment: env,
+      store: env.storage.ledger,
+      ledger,
+      origin,
+      kept,
+      begun: image !== null,
+      pace: digestPace(options.limits ?? DEFAULT_LIMITS),
+      rate: options.pullRate,
+      peers: () => this.members.peers(),
+      policyAfter: (steps) => policyAfter(genesis, steps, env.verifier),
+      members: (size) => this.authority.membershipSteps(size),
+      newest: () => this.publication.newest(),
+      appliedIndex: () => replica.appliedIndex,
+      appliedBytes: () => replica.appliedBytes,
+      log: () => this.raft.status(),
+      readLog: (from, to, maxBytes, done) => env.storage.log.read(from, to, maxBytes, done),
+      repair,
+      proposeDigest: () => this.testimony.stateDigest(),
+      install: this.#reactions.install,
+      recordsSought: (remedy) => noteRecordsSought(condition, options.node, remedy),
+      completed: () => this.#tellPosition(),
+      documents: (from, message) => this.#node.documents?.receive(from, message),
+      diverged: (detail) => this.#diverged(detail),
+      fatal: hooks.fatal,
+    });
+  }
+
+  #members(): MembersKeeper {
+    const { env, options } = this.#node;
+    const { node, genesis, hooks } = options;
+    const { verifier, mono, transport: network, notifier } = env;
+    return new MembersKeeper(
+      {
+        node,
+        genesis,
+        verifier,
+        mono,
+        network,
+        notifier,
+        newest: () => this.publication.newest(),
+        removed: (detail) => hooks.removed?.(detail),
+        emptied: (detail) => hooks.fatal(new MemberEmptiedError(detail)),
+      },
+      this.authority,
+      this.raft,
+      this.testimony,
+    );
+  }
+}
+
+export const baseOf = ({ appliedIndex, appliedTerm, time }: LedgerOrigin): LogBase => ({
+  index: logIndex(appliedIndex),
+  term: term(appliedTerm),
+  time,
+});

@@ -1,0 +1,88 @@
+/** Why a node does not do all of its work, as its parts and its clock say at this moment. */
+
+import type { Authority } from '../../authority/api.js';
+import type { ServiceScope } from '../../authority/subscribers/interruptions.js';
+import type { ClockReading } from '../../time/types.js';
+import { memberOf } from '../../verify/members/membership.js';
+import type { Refusal } from '../../wire/messages.js';
+import { clockRefusal, issuerRefusal, leapRefusal } from '../sessions/admission.js';
+import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-watch.js';
+import { aloneRefusal } from '../recovery/survivor.js';
+import type { Foundation } from '../components.js';
+
+/**
+ * Reasons of the closed list; none when it does. `/readyz`, the health service, `taactl status` and the metrics all say this.
+ */
+export function impairmentsOf(node: Foundation): readonly string[] {
+  const { env, condition, parts } = node;
+  if (condition.unable !== null) return [condition.unable.reason];
+  const { raft, members, catchUp, caughtUp } = parts();
+  const reasons = new Set([...condition.reasons(), ...members.unready()]);
+  if (raft.status().leader === null) reasons.add('NO_QUORUM');
+  else if (!caughtUp.isSo || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
+  // Witness and standby are whole without a clock.
+  const refusal = measures(node) ? measuringRefusal(node, env.clockReading()) : null;
+  for (const found of [refusal, aloneRefusal(parts().authority)])
+    if (found !== null) reasons.add(found.reason);
+  return [...reasons].sort();
+}
+
+/** What was found and what to do, for each impairment that has such a sentence. */
+export function impairmentDetailsOf({ condition, parts }: Foundation): readonly string[] {
+  const alone = aloneRefusal(parts().authority);
+  return [...condition.details(), ...(alone === null ? [] : [`${alone.reason}: ${alone.detail}`])];
+}
+
+/** Whether it is a member that audits clients and certifies. */
+export const measures = ({ options, parts }: Foundation): boolean =>
+  memberOf(parts().authority.membership().current, options.node)?.kind === 'full';
+
+/** Why this node can measure nothing now; null when it can. */
+export function measuringRefusal(node: Foundation, reading: ClockReading): Refusal | null {
+  const { options, condition, leapWatch, parts } = node;
+  if (condition.unable !== null) return condition.unable;
+  if (condition.diverged)
+    return { reason: 'LEDGER_DIVERGED', detail: 'this node only stands for inspection' };
+  const { authority, members } = parts();
+  const [notAMember] = members.unready();
+  if (notAMember !== undefined) {
+    return { reason: notAMember, detail: 'this node is not a member in force; connect to another' };
+  }
+  const member = memberOf(authority.membership().current, options.node);
+  if (member?.kind !== 'full')
+    return { reason: 'NOT_A_MEMBER', detail: 'this node measures nothing; connect to another' };
+  if (authority.interruptions().some(({ scope, hasBegun }) => hasBegun && isAt(scope, member.site)))
+    return {
+      reason: 'SERVICE_SUSPENDED',
+      detail: 'the service of this site is interrupted; connect to another',
+    };
+  if (leapWatch.differs(authority)) return LEAP_TABLE_NOT_APPROVED;
+  const keyless = keyRefusal(node, member.issuingKey);
+  if (keyless !== null) return keyless;
+  const { taaStop, audit } = authority.policy();
+  const untrusted = clockRefusal(reading, taaStop);
+  if (untrusted !== null) return untrusted;
+  const { notAfter } = options.statements.validity(member.issuingCertificate);
+  return (
+    issuerRefusal(reading, notAfter, audit.voidAfter) ??
+    leapRefusal(reading, reading.leap === 'infoStale' ? longestLease(authority) : 0n)
+  );
+}
+
+function keyRefusal({ env, parts }: Foundation, issuingKey: Uint8Array): Refusal | null {
+  const reason = 'NO_ISSUING_KEY';
+  if (parts().authority.isSpent(issuingKey))
+    return { reason, detail: 'the key with which this node signs was reported as compromised' };
+  return env.signer.issuesWith?.(issuingKey) === false
+    ? { reason, detail: 'this node does not have the issuing key that is in force' }
+    : null;
+}
+
+const isAt = ({ of, name }: ServiceScope, site: string): boolean => of === 'site' && name === site;
+
+/** Of any device: what is measured now may permit issuing for that long. */
+const longestLease = (authority: Authority): bigint =>
+  authority.devices().reduce((longest: bigint, device) => {
+    const { lease } = authority.policyFor(device);
+    return lease > longest ? lease : longest;
+  }, 0n);

@@ -1,0 +1,59 @@
+/**
+ * Certificates rest on published checkpoints. While too few members sign, everything else goes on: the log grows, clocks serve, and
+ * only audits never end.
+ */
+
+import type { MonoNs } from '../../time/types.js';
+import { NS_PER_S } from '../../time/types.js';
+
+/** A change of members, or a node that restarts, takes seconds. */
+export const PATIENCE = 30n * NS_PER_S;
+
+export class PublicationWatch {
+  #published = 0;
+  #since: MonoNs | null = null;
+
+  /**
+   * @param due size of the newest tree that is to be published
+   * @returns whether nothing was published for too long, although something is due
+   */
+  isStalled(due: number, published: number, now: MonoNs): boolean {
+    if (published >= due || published !== this.#published) this.#since = null;
+    this.#since ??= now;
+    this.#published = published;
+    return published < due && now - this.#since >= PATIENCE;
+  }
+}
+
+/** A voter, as this node sees it. */
+export interface Cosigner {
+  readonly name: string;
+  /** It has signed a larger tree than the published one. */
+  readonly signed: boolean;
+  /** Whether its clock serves time; null for a witness, which has none. */
+  readonly serves: boolean | null;
+}
+
+function named(voters: readonly Cosigner[]): string {
+  const names = voters.map(({ name }) => name);
+  return [names.slice(0, -1).join(', '), ...names.slice(-1)].filter((part) => part !== '').join(' and ');
+}
+
+/**
+ * Why nothing is published, and what to do. A checkpoint needs the lines of a majority, and the time of two nodes in them: with
+ * clocks that do not know the time yet, as after the first start or a power cut, all nodes sign and nothing is published.
+ */
+export function whyUnpublished(voters: readonly Cosigner[]): string {
+  const silent = voters.filter(({ signed }) => !signed);
+  if (2 * silent.length >= voters.length) return `${named(silent)} did not sign; bring them back`;
+  const timeless = voters.filter(({ serves }) => serves === false);
+  const also = silent.length === 0 ? '' : `; ${named(silent)} did not sign either`;
+  if (timeless.length === 0)
+    return `a majority signed, but no two nodes with a clock that is exact enough; see taactl clock status${also}`;
+  const clocks = timeless.length === 1 ? 'the clock' : 'the clocks';
+  const needed = voters.length === 1 ? 'a checkpoint must be dated' : 'two nodes must date a checkpoint';
+  return (
+    `${clocks} of ${named(timeless)} cannot serve time yet, and ${needed}; ` +
+    `"serves in" of taactl clock status says how long to wait${also}`
+  );
+}

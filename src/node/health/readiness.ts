@@ -1,0 +1,30 @@
+/**
+ * Whether this node is ready, as consensus understands it: a learner may become a voter, and a voter is preferred as the next
+ * leader.
+ */
+
+import type { Member } from '../../verify/members/membership.js';
+
+/** A node may have this many committed entries still to apply, and take over from a leader all the same. */
+const READY_WITHIN = 1024;
+
+export interface Condition {
+  /** What the node is in force as; undefined while it waits to become a member. */
+  readonly kind: Member['kind'] | undefined;
+  readonly ledgerComplete: boolean;
+  /** Its tree is not the one that others signed. */
+  readonly diverged: boolean;
+  /** Size of the newest published checkpoint that its own tree was found to agree with; 0 if there is none. */
+  readonly publishedSize: number;
+  /** Committed entries that are not applied yet. */
+  readonly backlog: number;
+  readonly clockServes: boolean;
+}
+
+export function isReady(node: Condition): boolean {
+  if (!node.ledgerComplete || node.diverged || node.backlog > READY_WITHIN) return false;
+  // Complete is not verified: a newcomer whose memory flips bits would be a voter that never cosigns.
+  if (node.kind === undefined) return node.publishedSize > 0;
+  // A leader without a time hands over (../cluster-time/clock-handover.ts): its priority must not bring leadership straight back.
+  return node.kind === 'witness' || node.clockServes;
+}

@@ -1,0 +1,356 @@
+/**
+ * Brings the actual members in line with the ordered ones. The leader changes consensus until
+ * it has the ordered members, and has their membership attested by a checkpoint. Every node
+ * tells the network who its peers are, and notices when it is no longer a member itself.
+ *
+ * Nothing here is remembered across a crash: it is derived from the applied state, again and
+ * again, until the two agree. A node that was down may learn from a peer what its own log
+ * does not say yet: who joined meanwhile, or that it was removed.
+ */
+
+import type { Authority, MembershipView } from '../../authority/api.js';
+import type { ChangeResult, Raft } from '../../raft/driver-api.js';
+import { NS_PER_S, type MonoNs } from '../../time/types.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
+import type { Notifier } from '../environment.js';
+import type { PeerNetwork } from '../peer-network.js';
+import { historyOf, laterMembers, readHistory, settledPart, type LaterMembers } from './member-history.js';
+import { isThereAlready, nextRaftStep } from './raft-target.js';
+import type { Testimony } from '../proposing/node-commands.js';
+
+/** A condition that lasts is reported again after this long. */
+const TELL_AGAIN = 60n * NS_PER_S;
+/** A refused or lost change is tried again after this long. */
+const RETRY = NS_PER_S;
+/**
+ * A node that was removed stays this long: the checkpoint that attests its removal may need its line, and the others may
+ * still have to hear from it that they may stop.
+ */
+const FAREWELL = 3n * NS_PER_S;
+
+/** The data directory is empty, and the cluster knows this member with another one. */
+export class MemberEmptiedError extends Error {
+  override readonly name = 'MemberEmptiedError';
+  readonly code = 'MEMBER_EMPTIED';
+}
+
+export interface MembersOptions {
+  readonly node: string;
+  readonly genesis: Genesis;
+  readonly verifier: SignatureVerifier;
+  readonly mono: () => MonoNs;
+  readonly network: PeerNetwork;
+  readonly notifier: Notifier;
+  readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
+  /** This node is a member no more, for good. */
+  readonly removed: (detail: string) => void;
+  /** This node's data directory is empty, and the cluster knows the name with another one. */
+  readonly emptied: (detail: string) => void;
+}
+
+/** What of the others it needs. */
+export type OrderedMembers = Pick<
+  Authority,
+  'membership' | 'checkpointPolicy' | 'membershipSteps' | 'isSpent'
+>;
+export type Participants = Pick<Raft, 'status' | 'membership' | 'changeMembership'>;
+export type Attesting = Pick<Testimony, 'membershipAttested'>;
+
+export class MembersKeeper {
+  readonly #options: MembersOptions;
+  readonly #authority: OrderedMembers;
+  readonly #raft: Participants;
+  readonly #testimony: Attesting;
+  /** Peers that refused this node as a removed one. */
+  readonly #saidRemoved = new Set<string>();
+  #isChanging = false;
+  #problem: string | null = null;
+  #isAttesting = false;
+  #notBefore = 0n;
+  /** Members that this node's own log does not name yet. Each has proven its membership. */
+  readonly #strangers = new Map<string, Member>();
+  /** Those of `#withdrawn` that the network was told of last. */
+  #toldWithdrawn = '';
+  #removedAt: MonoNs | null = null;
+  #over = false;
+  #awaited: string | null = null;
+  #toldStranger: MonoNs | null = null;
+
+  constructor(options: MembersOptions, authority: OrderedMembers, raft: Participants, testimony: Attesting) {
+    this.#options = options;
+    this.#authority = authority;
+    this.#raft = raft;
+    this.#testimony = testimony;
+  }
+
+  start(): void {
+    this.#options.network.onRefused((peer, reason) => this.#refused(peer, reason));
+    this.#options.network.onHistory((from, history) => this.#shown(from, history));
+    this.changed();
+  }
+
+  /** The ordered member that has not connected yet, for whoever asks why nothing happens. */
+  get awaited(): string | null {
+    return this.#awaited;
+  }
+
+  /** Why consensus does not take the ordered members, and will not by waiting alone; null on a node that does not lead. */
+  get problem(): string | null {
+    return this.#problem;
+  }
+
+  /** This node is a member no more: nothing that it says counts. */
+  get isRemoved(): boolean {
+    return this.#removedAt !== null;
+  }
+
+  /** With whom this node talks. */
+  peers(): readonly string[] {
+    return this.#known().flatMap(({ id }) => (id === this.#options.node ? [] : [id]));
+  }
+
+  /** Reasons for which this node does not serve. */
+  unready(): readonly string[] {
+    if (this.isRemoved) return ['NODE_REMOVED'];
+    const { current } = this.#authority.membership();
+    return memberOf(current, this.#options.node) === undefined ? ['NOT_A_MEMBER'] : [];
+  }
+
+  /**
+   * For a node whose log is damaged, and which asks the others for what it lacks. Its
+   * state may be old, so the peers named in its configuration file count as known, too.
+   */
+  introduce(): void {
+    this.#tell(false);
+  }
+
+  /** The applied state says something new about the members. */
+  changed(): void {
+    this.#tell(true);
+    const { former } = this.#authority.membership().current;
+    if (former.some(({ id }) => id === this.#options.node)) this.#removedAt ??= this.#options.mono();
+  }
+
+  #tell(isCurrent: boolean): void {
+    const view = this.#authority.membership();
+    const { node, network } = this.#options;
+    const known = this.#known();
+    this.#toldWithdrawn = namesOf(this.#withdrawn());
+    const votes = (name: string): boolean => {
+      const member = memberOf(view.current, name);
+      return member !== undefined && isVoter(member);
+    };
+    network.setDirectory({
+      members: known
+        .filter(({ id }) => id !== node)
+        .map(({ id, address, tlsKey }) => ({
+          node: id,
+          votes: votes(id),
+          address,
+          tlsKey,
+          incarnation: boundDirectory(view, id),
+        })),
+      votes: votes(node),
+      former: view.current.former.map(({ id }) => id),
+      complete: isCurrent && known.some(({ id }) => id === node),
+      isLost: (tlsKey) => this.#authority.isSpent(tlsKey),
+      history: historyOf(this.#authority.membershipSteps(Infinity)),
+    });
+  }
+
+  /**
+   * The members that the node's own log names; those that it listens to although its
+   * log does not name them yet; and those whose order was withdrawn after consensus
+   * had taken them in, because consensus may need their votes to let them go.
+   */
+  #known(): readonly Member[] {
+    const known = knownMembers(this.#authority.membership());
+    const others = new Map(this.#strangers);
+    for (const member of this.#withdrawn()) others.set(member.id, member);
+    return [...known, ...[...others.values()].filter(({ id }) => known.every((member) => member.id !== id))];
+  }
+
+  #withdrawn(): readonly Member[] {
+    const { withdrawn } = this.#authority.membership();
+    if (withdrawn.length === 0) return withdrawn;
+    const { membership, stable } = this.#raft.membership();
+    const participants = [membership, stable.membership].flatMap(({ voters, outgoing, learners }) => [
+      ...voters,
+      ...(outgoing ?? []),
+      ...learners,
+    ]);
+    return withdrawn.filter(({ id }) => participants.some((one) => one.id === id));
+  }
+
+  /** Called at every tick and after every applied entry. */
+  advance(): void {
+    if (this.#over) return;
+    this.#leave();
+    if (namesOf(this.#withdrawn()) !== this.#toldWithdrawn) this.#tell(true);
+    if (this.#strangers.size > 0 && this.#isLed()) {
+      this.#strangers.clear();
+      this.changed();
+    }
+    if (this.#raft.status().role !== 'leader') {
+      this.#awaited = null;
+      this.#problem = null;
+      return;
+    }
+    // A leader that still has a backlog to apply does not know yet
+    // which order the newest membership came from, and would undo it.
+    const { configuration } = this.#authority.membership();
+    if ((configuration?.index ?? 0) >= this.#raft.membership().index) this.#reconcile();
+    this.#attest();
+  }
+
+  #reconcile(): void {
+    const { mono, network } = this.#options;
+    if (this.#isChanging || mono() < this.#notBefore) return;
+    const { target, preferredSite, pending } = this.#authority.membership();
+    const { membership } = this.#raft.membership();
+    const step = nextRaftStep(membership, target, preferredSite, (node) => network.incarnationOf(node));
+    this.#awaited = step.kind === 'await' ? step.node : null;
+    const same = pending && isThereAlready(membership, step) ? membership : null;
+    const next = step.kind === 'change' ? step.target : same;
+    if (next === null) return;
+    this.#isChanging = true;
+    this.#raft.changeMembership(next, (result) => {
+      this.#isChanging = false;
+      if (result.status === 'applied') this.#problem = null;
+      else this.#notBefore = mono() + RETRY;
+      if (result.status === 'refused') this.#tellProblem(result);
+    });
+  }
+
+  /** Once: it is tried again and again. */
+  #tellProblem({ reason, problem }: Extract<ChangeResult, { status: 'refused' }>): void {
+    const isLasting = reason === 'illegal' || reason === 'noQuorum';
+    if (!isLasting || problem === this.#problem) return;
+    this.#problem = problem;
+    const remedy = reason === 'noQuorum' ? '; they will once enough of those who stay run again' : '';
+    this.#options.notifier.notify({
+      severity: 'warning',
+      code: 'MEMBERSHIP_NOT_POSSIBLE',
+      message: `the ordered members do not come into force: ${problem}${remedy}`,
+    });
+  }
+
+  #attest(): void {
+    const { current, attested } = this.#authority.membership();
+    const newest = this.#options.newest();
+    if (attested || this.#isAttesting || newest === null || !this.#states(newest.size, current.version))
+      return;
+    this.#isAttesting = true;
+    this.#testimony.membershipAttested(current.version, newest.note, () => {
+      this.#isAttesting = false;
+    });
+  }
+
+  /** Whether checkpoints of this size name that membership. */
+  #states(size: number, version: number): boolean {
+    return this.#authority.checkpointPolicy(size).membership?.version === version;
+  }
+
+  #leave(): void {
+    if (this.#removedAt === null || this.#options.mono() - this.#removedAt < FAREWELL) return;
+    this.#over = true;
+    const { node } = this.#options;
+    this.#options.removed(goodbye(node, null));
+  }
+
+  /** There is a leader that the node's own log names: who joined meanwhile will come from it, through the log. */
+  #isLed(): boolean {
+    const { leader } = this.#raft.status();
+    return leader !== null && knownMembers(this.#authority.membership()).some(({ id }) => id === leader);
+  }
+
+  /**
+   * A peer shows how the members changed. If it joined while this node was down, this node begins to listen to it, as
+   * consensus requires (thesis 4.1); but only while it hears no leader, since otherwise it has no need of strangers.
+   */
+  #shown(from: string, history: Uint8Array): void {
+    if (this.#over) return;
+    const { genesis, verifier } = this.#options;
+    const known = this.#authority.membershipSteps(Infinity);
+    const steps = readHistory(history);
+    const settled = laterMembers(settledPart(steps), known, genesis, verifier);
+    if (settled !== null && this.#isExcludedBy(settled)) {
+      this.#endAtOnce(settled);
+      return;
+    }
+    if (this.#isLed() || this.#known().some(({ id }) => id === from)) return;
+    const later = laterMembers(steps, known, genesis, verifier);
+    const stranger = later?.continues === true ? memberOf(later.membership, from) : undefined;
+    if (stranger === undefined) return;
+    this.#strangers.set(from, stranger);
+    this.changed();
+  }
+
+  #isExcludedBy({ membership, continues }: LaterMembers): boolean {
+    const { node } = this.#options;
+    const wasMember = memberOf(this.#authority.membership().current, node) !== undefined;
+    return !continues || (wasMember && memberOf(membership, node) === undefined);
+  }
+
+  /** Without a farewell: after a recovery this may be one of a majority that could go on as if nothing had happened. */
+  #endAtOnce(later: LaterMembers): void {
+    this.#removedAt ??= this.#options.mono();
+    this.#over = true;
+    this.#options.removed(goodbye(this.#options.node, later));
+  }
+
+  /**
+   * One stolen node must not stop another: two have to say so, or all that there are. A node with nothing in its log loses
+   * nothing by stopping, and may know no second one.
+   */
+  #refused(peer: string, reason: string): void {
+    const { node, mono } = this.#options;
+    const isEmpty = this.#raft.status().lastIndex === 0;
+    const others = this.#authority.membership().current.members.filter(({ id }) => id !== node).length;
+    if (reason === 'NODE_REMOVED') {
+      this.#saidRemoved.add(peer);
+      if (isEmpty || this.#saidRemoved.size >= Math.min(2, others)) this.#removedAt ??= mono();
+    } else if (reason === 'DIRECTORY_UNKNOWN' && isEmpty && !this.#over) {
+      this.#over = true;
+      this.#options.emptied(
+        `the cluster knows ${node} with another data directory than this one, which is empty: a member that lost its disk cannot come back under its name; put the old directory back, or replace the member (taactl node replace)`,
+      );
+    } else if (reason === 'NOT_A_MEMBER' && this.unready().length > 0) {
+      // A peer that is only joining does not know everybody yet: its
+      // refusal matters only to a node that is not a member in force.
+      const now = mono();
+      if (this.#toldStranger !== null && now - this.#toldStranger < TELL_AGAIN) return;
+      this.#toldStranger = now;
+      this.#options.notifier.notify({
+        severity: 'warning',
+        code: 'NOT_A_MEMBER',
+        message: `${peer} says that ${node} is not a member; an administrator orders it in with taactl node add, then it joins by itself`,
+      });
+    }
+  }
+}
+
+const namesOf = (members: readonly Member[]): string => members.map(({ id }) => id).join();
+
+/** In force or ordered. */
+export function knownMembers({ current, target }: MembershipView): readonly Member[] {
+  const names = new Set(current.members.map(({ id }) => id));
+  return [...current.members, ...target.members.filter(({ id }) => !names.has(id))];
+}
+
+function goodbye(node: string, later: LaterMembers | null): string {
+  const recovery = later?.recovery ?? null;
+  return recovery === null
+    ? `${node} is not a member of the cluster any more; its data directory may be archived`
+    : `the cluster was recovered without ${node}: ${recovery.node} went on alone after entry ${recovery.lastIndex} ` +
+        `(${recovery.reason}; ordered by ${recovery.orderedBy}). What only this node holds is not part of it: keep its data ` +
+        'directory for the auditor, and do not start it again';
+}
+
+/** The data directory with which a member must come; null while it may come with any. */
+function boundDirectory({ current, configuration }: MembershipView, id: string): Uint8Array | null {
+  const isInForce = current.members.some((member) => member.id === id);
+  return isInForce ? (configuration?.incarnations.get(id) ?? null) : null;
+}

@@ -1,0 +1,124 @@
+/**
+ * What a recovery writes behind a log that lost its majority: two entries of one new term, as if the survivor had been
+ * elected in it. The first is the record of the recovery, which every later member judges again when it applies it; the
+ * second is the configuration with the survivor as the only voter, in effect as soon as it stands in the log.
+ *
+ * Everything in the log before them becomes committed with them, whether a majority had it or not: nobody is left to say
+ * otherwise. What only the lost nodes had is lost.
+ */
+
+import type { Authority } from '../../authority/api.js';
+import { encodeCommand } from '../../authority/commands/commands.js';
+import { applicable } from '../../raft/configuration.js';
+import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '../../raft/membership.js';
+import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../../raft/types.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import type { TaiNs } from '../../time/types.js';
+import type { Genesis } from '../../verify/genesis.js';
+import { followMembership, membershipTrust } from '../../verify/members/membership-chain.js';
+import { bornMembership } from './initial.js';
+
+/** Where the survivor's log ends, with the state that everything in it makes. */
+export interface LogAtRest {
+  readonly authority: Authority;
+  /** Leaves that the log makes. */
+  readonly size: number;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  readonly lastTime: bigint;
+  readonly hardState: HardState;
+}
+
+/** What the host contributes. */
+export interface RecoveryRun {
+  /** 16 random bytes that name the command. */
+  readonly nonce: Uint8Array;
+  /** By the clock of the host. */
+  readonly now: TaiNs;
+  readonly verifier: SignatureVerifier;
+}
+
+export type RecoveryEntries =
+  | { readonly ok: true; readonly hardState: HardState; readonly entries: readonly [Entry, Entry] }
+  | { readonly ok: false; readonly reason: string; readonly detail: string };
+
+/**
+ * Tries the recovery on the survivor's own state first: what apply refuses is never written.
+ */
+export function recoveryEntries(
+  rest: LogAtRest,
+  file: Uint8Array,
+  self: { readonly node: string; readonly incarnation: Incarnation },
+  genesis: Genesis,
+  { nonce, now, verifier }: RecoveryRun,
+): RecoveryEntries {
+  const newTerm = term(Math.max(rest.hardState.term, rest.lastTerm) + 1);
+  const time = rest.lastTime;
+  const entry = (index: number, kind: Entry['kind'], payload: Uint8Array): Entry => ({
+    index: logIndex(index),
+    term: newTerm,
+    time,
+    kind,
+    payload,
+  });
+  const { configuration } = rest.authority.membership();
+  const before = configuration === null ? bornMembership(genesis) : decodeMembership(configuration.payload);
+  const record = entry(
+    rest.lastIndex + 1,
+    'command',
+    encodeCommand(self.node, nonce, {
+      kind: 'recovery',
+      file,
+      at: rest.authority.stateMachineVersion() < 7 ? undefined : now,
+    }),
+  );
+  const alone = entry(
+    rest.lastIndex + 2,
+    'config',
+    encodeMembership(aloneAfter(before, self, siteOf(rest, self.node))),
+  );
+  const { authority } = rest;
+  let size = rest.size;
+  for (const given of [applicable(record), applicable(alone)]) {
+    if (given === null) continue;
+    const { leaves, events } = authority.apply(given, size);
+    const refused = events.find((event) => event.kind === 'refused');
+    if (refused !== undefined) return { ok: false, reason: refused.reason, detail: refused.detail };
+    size += leaves.length;
+  }
+  const members = authority.membership().current.members.map(({ id }) => id);
+  if (members.length !== 1 || members[0] !== self.node) {
+    return {
+      ok: false,
+      reason: 'RECOVERY_NOT_ALLOWED',
+      detail: `the members would be ${members.join(', ')}`,
+    };
+  }
+  // A cluster that went on after a change nobody can follow would publish what nobody can verify.
+  const followed = followMembership(authority.membershipSteps(size), membershipTrust(genesis), verifier);
+  if (!followed.ok) return { ok: false, reason: 'RECOVERY_NOT_ALLOWED', detail: followed.detail };
+  const hardState: HardState = { term: newTerm, vote: nodeId(self.node), commit: rest.hardState.commit };
+  return { ok: true, hardState, entries: [record, alone] };
+}
+
+const siteOf = ({ authority }: LogAtRest, node: string): string => authority.member(node)?.site ?? '';
+
+/** The survivor votes alone; whoever took part before cannot come back, in whatever directory it was known. */
+function aloneAfter(
+  before: Membership,
+  { node, incarnation }: { readonly node: string; readonly incarnation: Incarnation },
+  site: string,
+): Membership {
+  const others = [...before.voters, ...(before.outgoing ?? []), ...before.learners].flatMap((participant) =>
+    participant.id === nodeId(node) || participant.incarnation === null
+      ? []
+      : [{ id: participant.id, incarnation: participant.incarnation }],
+  );
+  const priority = before.voters.find(({ id }) => id === nodeId(node))?.priority ?? 0;
+  return {
+    voters: [{ id: nodeId(node), site, incarnation, kind: 'full', priority }],
+    outgoing: null,
+    learners: [],
+    retired: [...before.retired, ...others].slice(-MAX_RETIRED),
+  };
+}

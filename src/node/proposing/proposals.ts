@@ -1,0 +1,219 @@
+/**
+ * Gets this node's commands committed, whoever leads. A command is named by its nonce; the answer is what the state
+ * machine said of that nonce when it applied the entry, not what consensus said of the proposal, so that a change of
+ * leader between the two costs a retry and never a wrong answer.
+ */
+
+import type { AuthorityEvent } from '../../authority/api.js';
+import { openSeal } from '../../authority/commands/seal.js';
+import type { ProposeResult, Raft } from '../../raft/driver-api.js';
+import type { Entry } from '../../raft/types.js';
+import type { DurNs, MonoNs, Timers } from '../../time/types.js';
+import { durNs, NS_PER_MS } from '../../time/types.js';
+import { equalBytes } from '../../base/bytes.js';
+
+/** First wait before a refused proposal is tried again; doubled up to RETRY_MAX. */
+const RETRY_MIN = durNs(20n * NS_PER_MS);
+export const RETRY_MAX = durNs(500n * NS_PER_MS);
+
+/**
+ * Payload bytes that may wait here. Consensus refuses what it cannot hold, but only once it is asked: behind a stuck disk, or
+ * without a leader, everything would wait in memory until its patience ends.
+ */
+export const MAX_WAITING_BYTES = 16 << 20;
+
+export type CommandResult =
+  | { readonly status: 'accepted'; readonly leaf: number | null; readonly raftIndex: number }
+  | { readonly status: 'refused'; readonly reason: string; readonly detail: string }
+  /** Too much waits to be committed, here or at the leader. The command is in no log. */
+  | { readonly status: 'overloaded' }
+  /** The deadline passed. The command may still take effect. */
+  | { readonly status: 'unknown'; readonly leader: string | null };
+
+/** A command in a payload, and who waits for its outcome. */
+export interface Awaited {
+  readonly nonce: Uint8Array;
+  readonly patience: DurNs;
+  /** Runs exactly once, after `patience` at the latest. */
+  readonly done: (result: CommandResult) => void;
+}
+
+/** A payload that is not yet answered completely. */
+interface Waiting {
+  readonly payload: Uint8Array;
+  readonly begun: MonoNs;
+  /** By nonce: the commands in it that have no answer yet. */
+  readonly awaited: Map<string, { readonly done: Awaited['done']; readonly cancelDeadline: () => void }>;
+  wait: DurNs;
+  leader: string | null;
+  /** What consensus said last; null while it is asked. */
+  last: ProposeResult['status'] | null;
+  /** Some proposal of it has an unknown fate. */
+  mayCommit: boolean;
+  cancelRetry: () => void;
+}
+
+export class Proposals {
+  readonly #raft: Pick<Raft, 'propose' | 'readIndex'>;
+  readonly #timers: Timers;
+  readonly #mono: () => MonoNs;
+  readonly #onCommit: (duration: DurNs) => void;
+  /** By the nonce of each command. */
+  readonly #waiting = new Map<string, Waiting>();
+  #waitingBytes = 0;
+  #stopped = false;
+
+  /** @param onCommit told how long an accepted command took, from its submission until applied here */
+  constructor(
+    raft: Pick<Raft, 'propose' | 'readIndex'>,
+    timers: Timers,
+    mono: () => MonoNs,
+    onCommit: (duration: DurNs) => void,
+  ) {
+    this.#raft = raft;
+    this.#onCommit = onCommit;
+    this.#timers = timers;
+    this.#mono = mono;
+  }
+
+  now(): MonoNs {
+    return this.#mono();
+  }
+
+  /** Runs a task soon, and not before this turn has ended. Returns the cancellation. */
+  after(delay: DurNs, task: () => void): () => void {
+    return this.#timers.after(delay, task);
+  }
+
+  /**
+   * `done` runs exactly once, after `patience` at the latest. Consensus may take longer to say that it does not know: a node that
+   * stops, and could lead as soon as it is back, must not wait for that.
+   */
+  submit(
+    nonce: Uint8Array,
+    payload: Uint8Array,
+    patience: DurNs,
+    done: (result: CommandResult) => void,
+  ): void {
+    this.submitTogether(payload, [{ nonce, patience, done }]);
+  }
+
+  /** A payload with several commands, each with its own answer. */
+  submitTogether(payload: Uint8Array, commands: readonly Awaited[]): void {
+    if (this.#waitingBytes + payload.length > MAX_WAITING_BYTES) {
+      for (const { done } of commands) this.#timers.after(durNs(0n), () => done({ status: 'overloaded' }));
+      return;
+    }
+    const waiting: Waiting = {
+      payload,
+      begun: this.#mono(),
+      awaited: new Map(),
+      wait: RETRY_MIN,
+      leader: null,
+      last: null,
+      mayCommit: false,
+      cancelRetry: () => undefined,
+    };
+    for (const { nonce, patience, done } of commands) {
+      const key = keyOf(nonce);
+      const giveUp = (): void => this.#finish(key, outcomeAtDeadline(waiting));
+      waiting.awaited.set(key, { done, cancelDeadline: this.#timers.after(patience, giveUp) });
+      this.#waiting.set(key, waiting);
+    }
+    this.#waitingBytes += payload.length;
+    this.#propose(waiting);
+  }
+
+  /** Called for every event of an applied entry. */
+  applied(event: AuthorityEvent, { index, payload }: Pick<Entry, 'index' | 'payload'>): void {
+    // Most nodes wait for nothing: every entry of all others' commands comes by here.
+    if (this.#waiting.size === 0 || (event.kind !== 'accepted' && event.kind !== 'refused')) return;
+    const key = keyOf(event.nonce);
+    const waiting = this.#waiting.get(key);
+    if (waiting === undefined || !isAnswer(event.kind, payload, waiting.payload)) return;
+    if (event.kind === 'accepted') {
+      this.#onCommit(durNs(this.#mono() - waiting.begun));
+      this.#finish(key, { status: 'accepted', leaf: event.leaf, raftIndex: index });
+    } else this.#finish(key, { status: 'refused', reason: event.reason, detail: event.detail });
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const key of [...this.#waiting.keys()]) this.#finish(key, { status: 'unknown', leader: null });
+  }
+
+  #propose(waiting: Waiting): void {
+    if (this.#stopped) {
+      for (const key of [...waiting.awaited.keys()]) this.#finish(key, { status: 'unknown', leader: null });
+      return;
+    }
+    waiting.last = null;
+    this.#raft.propose([waiting.payload], (result) => this.#answered(waiting, result));
+  }
+
+  #answered(waiting: Waiting, result: ProposeResult): void {
+    // Already answered by apply: the usual case, since apply runs before consensus answers.
+    if (waiting.awaited.size === 0) return;
+    waiting.last = result.status;
+    if (result.status === 'notLeader') waiting.leader = result.leader;
+    else if (result.status === 'unknown') waiting.mayCommit = true;
+    // `applied` without an answer: several commands under one seal were committed twice, and the first time has answered whoever waited
+    // then. Trying again is safe.
+    this.#retry(waiting);
+  }
+
+  #retry(waiting: Waiting): void {
+    const { wait } = waiting;
+    waiting.wait = durNs(wait * 2n > RETRY_MAX ? RETRY_MAX : wait * 2n);
+    waiting.cancelRetry = this.#timers.after(wait, () => {
+      if (waiting.mayCommit) this.#proposeIfLost(waiting);
+      else this.#propose(waiting);
+    });
+  }
+
+  /**
+   * An entry whose fate is unknown may have been committed. The state machine
+   * recognises a payload that it has seen before, but not for ever, and a node that
+   * was cut off may be far behind. So it first applies everything that was committed.
+   */
+  #proposeIfLost(waiting: Waiting): void {
+    this.#raft.readIndex(({ status }) => {
+      if (waiting.awaited.size === 0) return;
+      if (status === 'ready') this.#propose(waiting);
+      else this.#retry(waiting);
+    });
+  }
+
+  #finish(key: string, result: CommandResult): void {
+    const waiting = this.#waiting.get(key);
+    const answered = waiting?.awaited.get(key);
+    if (waiting === undefined || answered === undefined) return;
+    this.#waiting.delete(key);
+    waiting.awaited.delete(key);
+    if (waiting.awaited.size === 0) {
+      this.#waitingBytes -= waiting.payload.length;
+      waiting.cancelRetry();
+    }
+    answered.cancelDeadline();
+    answered.done(result);
+  }
+}
+
+/**
+ * Whether an event answers our command. The nonce is not enough: a leader sees the nonces of others,
+ * and could use one in a command of its own. An accepted command may carry the seal of an earlier
+ * attempt. A refusal may be because of the seal, so it counts only for exactly the same bytes.
+ */
+const isAnswer = (kind: 'accepted' | 'refused', payload: Uint8Array, proposed: Uint8Array): boolean =>
+  equalBytes(payload, proposed) ||
+  (kind === 'accepted' && equalBytes(openSeal(payload).payload, openSeal(proposed).payload));
+
+function outcomeAtDeadline({ last, mayCommit, leader }: Waiting): CommandResult {
+  return last === 'overloaded' && !mayCommit ? { status: 'overloaded' } : { status: 'unknown', leader };
+}
+
+function keyOf(nonce: Uint8Array): string {
+  let key = '';
+  for (const byte of nonce) key += byte.toString(16).padStart(2, '0');
+  return key;
+}

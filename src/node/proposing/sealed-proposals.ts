@@ -1,0 +1,137 @@
+/**
+ * Proposals of what this node says in its own name, signed with its log key. From state machine version 6 on, a node that has much to say
+ * collects it for a moment, and says it together, in one entry under one seal: each entry costs every node a synced write, a
+ * verification and several messages. A node that has little to say never waits.
+ */
+
+import {
+  joined,
+  MOST_TOGETHER,
+  sealed,
+  sealedTogether,
+  toBeSealed,
+  toBeSealedTogether,
+} from '../../authority/commands/seal.js';
+import type { DurNs, MonoNs } from '../../time/types.js';
+import { durNs, NS_PER_MS } from '../../time/types.js';
+import type { NodeSigner } from '../environment.js';
+import type { Awaited, CommandResult, Proposals } from './proposals.js';
+
+const TOGETHER_SINCE = 6;
+/** In so long, a node sends two such entries, as many as one audit needs, and the next one afterwards. */
+const WINDOW = durNs(60n * NS_PER_MS);
+
+type Done = (result: CommandResult) => void;
+
+/** An encoded command without its seal. */
+export interface Said extends Awaited {
+  readonly payload: Uint8Array;
+}
+
+export class SealedProposals {
+  readonly #proposals: Pick<Proposals, 'submit' | 'submitTogether' | 'after' | 'now'>;
+  readonly #signer: Pick<NodeSigner, 'testify'>;
+  readonly #version: () => number;
+  readonly #applied: () => number;
+  /** What waits, in groups that must not be divided. */
+  #waiting: (readonly Said[])[] = [];
+  /** When the last two entries left. */
+  #sentAt: readonly [MonoNs | null, MonoNs | null] = [null, null];
+
+  /**
+   * @param version of the state machine in force
+   * @param applied last entry that this node has applied
+   */
+  constructor(
+    proposals: Pick<Proposals, 'submit' | 'submitTogether' | 'after' | 'now'>,
+    signer: Pick<NodeSigner, 'testify'>,
+    version: () => number,
+    applied: () => number,
+  ) {
+    this.#proposals = proposals;
+    this.#signer = signer;
+    this.#version = version;
+    this.#applied = applied;
+  }
+
+  /** As `Proposals.submit`: alone, and at once. */
+  submit(nonce: Uint8Array, payload: Uint8Array, patience: DurNs, done: Done): void {
+    const applied = this.#applied();
+    this.#signer.testify(toBeSealed(payload, applied), (error, signature) => {
+      // Like a proposal that finds no leader: the caller tries again or gives up.
+      if (error !== null || signature === undefined) {
+        done({ status: 'unknown', leader: null });
+        return;
+      }
+      this.#proposals.submit(nonce, sealed(payload, applied, signature), patience, (result) => {
+        if (isOutdated(result)) this.submit(nonce, payload, patience, done);
+        else done(result);
+      });
+    });
+  }
+
+  /** @param group commands that only make sense together, in this order */
+  submitWithOthers(group: readonly Said[]): void {
+    if (this.#version() < TOGETHER_SINCE) {
+      for (const { nonce, payload, patience, done } of group) this.submit(nonce, payload, patience, done);
+      return;
+    }
+    this.#waiting.push(group);
+    if (this.#waiting.length > 1) return;
+    const now = this.#proposals.now();
+    const [beforeLast] = this.#sentAt;
+    const free = beforeLast === null ? now : beforeLast + WINDOW;
+    // What is said in one turn goes together in any case.
+    this.#proposals.after(durNs(free > now ? free - now : 0n), () => this.#send());
+  }
+
+  #send(): void {
+    this.#sentAt = [this.#sentAt[1], this.#proposals.now()];
+    const entries: (readonly Said[])[] = [];
+    while (this.#waiting.length > 0) entries.push(this.#next());
+    // Only now: an answer can come at once, and say something new.
+    for (const commands of entries) this.#propose(commands);
+  }
+
+  #next(): readonly Said[] {
+    const taken: Said[] = [];
+    let groups = 0;
+    for (const group of this.#waiting) {
+      if (groups > 0 && taken.length + group.length > MOST_TOGETHER) break;
+      taken.push(...group);
+      groups += 1;
+    }
+    this.#waiting = this.#waiting.slice(groups);
+    return taken;
+  }
+
+  #propose(commands: readonly Said[]): void {
+    const [first] = commands;
+    if (first !== undefined && commands.length === 1)
+      this.submit(first.nonce, first.payload, first.patience, first.done);
+    else this.#together(commands);
+  }
+
+  #together(commands: readonly Said[]): void {
+    const applied = this.#applied();
+    const payload = joined(commands.map((one) => one.payload));
+    const awaited = commands.map((one) => ({
+      ...one,
+      done: (result: CommandResult) => {
+        if (isOutdated(result)) this.submitWithOthers([one]);
+        else one.done(result);
+      },
+    }));
+    this.#signer.testify(toBeSealedTogether(payload, applied), (error, signature) => {
+      if (error === null && signature !== undefined)
+        this.#proposals.submitTogether(sealedTogether(payload, applied, signature), awaited);
+      else for (const { done } of commands) done({ status: 'unknown', leader: null });
+    });
+  }
+}
+
+/**
+ * This node was far behind when it signed. It has caught up since, or it would not know of the refusal: it signs again.
+ */
+const isOutdated = (result: CommandResult): boolean =>
+  result.status === 'refused' && result.reason === 'SEAL_OUTDATED';

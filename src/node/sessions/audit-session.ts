@@ -1,0 +1,465 @@
+/**
+ * The node's side of one client session: time distribution, audits and their outcomes, stop orders. A pure reaction to messages,
+ * timers and what the state machine reports. How the client's clock is measured stands in ./client-measurement.ts.
+ */
+
+import type { Authority, AuthorityEvent } from '../../authority/api.js';
+import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
+import type { Audit, Device, MeasurementFacts } from '../../authority/model.js';
+import {
+  durNs,
+  monoNs,
+  NS_PER_MS,
+  NS_PER_S,
+  type ClockReading,
+  type DurNs,
+  type MonoNs,
+} from '../../time/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { isStopSigned } from '../../verify/device-statements.js';
+import type { Refusal, SessionRequest, SessionResponse, StopReport } from '../../wire/messages.js';
+import type { Arrivals } from './admission-queue.js';
+import type { Issuance } from './issuance.js';
+import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
+import type { Environment } from '../environment.js';
+import type { SessionNotices } from './session-notices.js';
+import type { Observer, SessionCaller } from '../node-api.js';
+import { withoutVerdict, type Outcomes } from './outcomes.js';
+import type { Testimony } from '../proposing/node-commands.js';
+import type { CommandResult } from '../proposing/proposals.js';
+import type { RecoveryGate } from '../recovery/gate.js';
+
+/**
+ * A device that asks more often than this, over all its streams together, is
+ * told to wait: it shares the node, and the disks of all sites, with others.
+ */
+const AUDIT_SPACING = durNs(100n * NS_PER_MS);
+/**
+ * A client that keeps to the spacing by its own clock is heard a little early if its request before took longer on the way. What a request
+ * comes too early is added to the next spacing.
+ */
+const AUDIT_JITTER = durNs(50n * NS_PER_MS);
+
+/** How often, and how many times, a new session is looked at until its client counts as in. */
+const ENTRANCE_LOOK = durNs(NS_PER_S);
+const ENTRANCE_LOOKS = 5;
+
+/** What a session needs of its node. */
+export interface SessionNode extends MeasuringNode {
+  readonly env: MeasuringNode['env'] & Pick<Environment, 'mono' | 'requestPeerRounds'>;
+  readonly authority: Pick<Authority, 'auditOfRequest' | 'device' | 'member' | 'policy' | 'policyFor'>;
+  readonly testimony: Pick<Testimony, 'measure' | 'sessionOpen' | 'stopAcknowledged'>;
+  readonly issuance: Pick<Issuance, 'foresee'>;
+  readonly outcomes: Pick<Outcomes, 'tell'>;
+  readonly arrivals: Pick<Arrivals, 'enter' | 'dismiss'>;
+  readonly recovery: Pick<RecoveryGate, 'judge'>;
+  /** When the last audit of each device began at this node, or was due if it began early. */
+  readonly lastAudits: Map<string, MonoNs>;
+  readonly observer?: Pick<Observer, 'certified'> | undefined;
+  /** Why this node may not measure now, or null. */
+  mayMeasure(reading: ClockReading): Refusal | null;
+  certified(): boolean;
+  /** For a client that takes notices. */
+  notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
+}
+
+type Hello = Extract<SessionRequest, { kind: 'hello' }>;
+
+export class AuditSession {
+  readonly #node: SessionNode;
+  readonly #caller: SessionCaller;
+  readonly #deviceId: string;
+  readonly #send: (message: SessionResponse) => boolean;
+  readonly #end: (reason: Refusal | null) => void;
+  #session: Uint8Array | null = null;
+  #stopReport: StopReport | undefined;
+  #opened = false;
+  #live = false;
+  #closed = false;
+  #measuring: ClientMeasurement | null = null;
+  #lastAudit: MonoNs | null = null;
+  #acknowledging = false;
+  /** Gives back the place among the clients that are on their way in. */
+  #leaveEntrance: () => void = () => undefined;
+  #cancelEntrance: () => void = () => undefined;
+  #lastRequest = 0;
+  /** Null while the client takes no notices. */
+  #notices: SessionNotices | null = null;
+  /**
+   * Requests whose outcome is still awaited, each with its cancellation:
+   * a client may ask as often as it likes, and may disconnect.
+   */
+  readonly #awaited = new Map<number, () => void>();
+
+  constructor(
+    node: SessionNode,
+    device: Device,
+    caller: SessionCaller,
+    send: (message: SessionResponse) => boolean,
+    end: (reason: Refusal | null) => void,
+  ) {
+    this.#node = node;
+    this.#deviceId = device.id;
+    this.#caller = caller;
+    this.#send = send;
+    this.#end = end;
+  }
+
+  get device(): string {
+    return this.#deviceId;
+  }
+
+  /** The client's session id from its committed opening on; null before. */
+  get openedAs(): Uint8Array | null {
+    return this.#opened ? this.#session : null;
+  }
+
+  get live(): boolean {
+    return this.#live;
+  }
+
+  receive(message: SessionRequest): void {
+    if (this.#closed) return;
+    // T4 before anything else: the answer to a probe is a measurement.
+    const reading =
+      message.kind === 'probeReply' || message.kind === 'timeQuery' ? this.#node.env.clockReading() : null;
+    if (message.kind === 'hello') {
+      this.#hello(message);
+      return;
+    }
+    if (!this.#live) {
+      this.#fail(
+        refusal(
+          'MALFORMED_MESSAGE',
+          'the first message of a session must be Hello, and Welcome must have come',
+        ),
+      );
+      return;
+    }
+    switch (message.kind) {
+      case 'timeQuery':
+        this.#answerTime(message.nonce, reading as ClockReading);
+        break;
+      case 'auditRequest':
+        this.#auditRequested(message.request);
+        break;
+      case 'probeReply':
+        this.#measuring?.answered(message, reading as ClockReading);
+        break;
+      case 'signedReadings':
+        if (message.request === this.#measuring?.request)
+          this.#measuring.signed(message.statement, message.signature);
+        break;
+      case 'stopAcknowledgement':
+        this.#stopAcknowledged(message.order, message.statement, message.signature);
+        break;
+      case 'fetchOutcome':
+        this.#outcomeAsked(message.request);
+        break;
+      case 'noticeAcknowledgement':
+        this.#notices?.acknowledged(message);
+        break;
+    }
+  }
+
+  closed(): void {
+    this.#closed = true;
+    this.#live = false;
+    this.#notices?.close();
+    this.#isIn();
+    this.#measuring?.cancel();
+    this.#measuring = null;
+    for (const cancel of this.#awaited.values()) cancel();
+    this.#awaited.clear();
+  }
+
+  /** The state machine changed something: stop orders and releases concern a live session at once. */
+  applied(event: AuthorityEvent): void {
+    if (!this.#live || this.#closed) return;
+    if (event.kind === 'noticed') this.#notices?.noticed(event.subscribers);
+    if (!('device' in event) || event.device.id !== this.#deviceId) return;
+    const { stop } = event.device;
+    if (event.kind === 'stopOrdered' && stop !== null)
+      this.#write({ kind: 'stopOrder', order: stop.leaf, reason: stop.reason });
+    else if (event.kind === 'stopReleased') this.#write({ kind: 'stopRelease', order: event.order });
+    else if (event.kind === 'deviceRemoved') this.#fail(REMOVED);
+    else if (event.kind === 'deviceChanged' && !holdsKey(event.device, this.#caller.spki))
+      this.#fail(SUSPENDED);
+    // The same program has the same session id on every node.
+    else if (event.kind === 'sessionOpened' && !equalBytes(event.session, this.#session ?? event.session))
+      this.#write({ kind: 'otherProgram', node: event.node });
+  }
+
+  /**
+   * @param reason of a stop order that cannot be committed yet,
+   * and so has no number; null: the order was refused in the end
+   */
+  stopAhead(reason: string | null): void {
+    if (!this.#live || this.#closed) return;
+    this.#write(
+      reason === null ? { kind: 'stopRelease', order: 0 } : { kind: 'stopOrder', order: 0, reason },
+    );
+  }
+
+  goAway(reason: Refusal): void {
+    if (this.#closed) return;
+    this.#write({ kind: 'goingAway', reason: reason.reason });
+    this.#fail(reason);
+  }
+
+  #hello(hello: Hello): void {
+    const { session, notices, stopReport } = hello;
+    if (this.#session !== null || session.length !== 16) {
+      this.#fail(refusal('MALFORMED_MESSAGE', 'Hello comes once, with a session of 16 bytes'));
+      return;
+    }
+    this.#session = session;
+    this.#stopReport = stopReport;
+    if (notices === true)
+      this.#notices = this.#node.notices(this.#deviceId, this.#caller.spki, (message) =>
+        this.#write(message),
+      );
+    // A held device tries again and again, perhaps for days. Refused here, its attempts make no records.
+    this.#unlessHeld(() => this.#enter(hello));
+  }
+
+  /** Ends the session before Welcome if a recovery bars the device: released SDKs drop their stop order when Welcome names none. */
+  #unlessHeld(proceed: () => void): void {
+    this.#node.recovery.judge(this.#deviceId, this.#stopReport, (barred) => {
+      if (this.#closed) return;
+      if (barred === null) {
+        proceed();
+        return;
+      }
+      if (barred.stop !== null) this.#write({ kind: 'stopOrder', ...barred.stop });
+      this.#fail(barred.refusal);
+    });
+  }
+
+  #enter({ session, software, patience }: Hello): void {
+    this.#leaveEntrance = this.#node.arrivals.enter(
+      () => this.#openSession(session, software),
+      (pause) => this.#fail(busy(pause)),
+      patience === undefined
+        ? null
+        : { patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
+    );
+    // It may have ended before there was a place to give back.
+    if (this.#closed) this.#isIn();
+  }
+
+  #openSession(session: Uint8Array, software: string): void {
+    const device = this.#node.authority.device(this.#deviceId);
+    if (device === undefined) {
+      this.#fail(REMOVED);
+      return;
+    }
+    const { address } = this.#caller;
+    this.#node.testimony.sessionOpen(device.id, session, software.slice(0, 64), address, (result) =>
+      this.#openingDecided(result),
+    );
+  }
+
+  /** The first audit has its verdict, or there will be none soon: the next client may begin. */
+  #isIn(): void {
+    this.#cancelEntrance();
+    this.#leaveEntrance();
+  }
+
+  /** A client whose lease still runs asks for no audit; one whose audit cannot end must not keep others out. */
+  #watchEntrance(looks: number): void {
+    this.#cancelEntrance = this.#node.env.timers.after(ENTRANCE_LOOK, () => {
+      const isAudited = this.#lastRequest > 0;
+      if (isAudited && looks < ENTRANCE_LOOKS) this.#watchEntrance(looks + 1);
+      else this.#isIn();
+    });
+  }
+
+  /** What Welcome says of stops is true at the entry that opened the session: the client may rely on it. */
+  #openingDecided(result: CommandResult): void {
+    if (this.#closed) return;
+    const device = this.#node.authority.device(this.#deviceId);
+    if (result.status !== 'accepted' || device === undefined) {
+      const detail =
+        result.status === 'refused' ? result.detail : 'the opening of the session could not be committed';
+      if (result.status === 'unknown') this.#node.arrivals.dismiss();
+      this.#fail(refusal(result.status === 'refused' ? 'COMMAND_REFUSED' : 'NO_QUORUM', detail));
+      return;
+    }
+    this.#opened = true;
+    // Judged again, because this node may have been behind at Hello.
+    this.#unlessHeld(() => this.#welcome());
+  }
+
+  #welcome(): void {
+    const { node, authority } = this.#node;
+    const device = authority.device(this.#deviceId);
+    // Until now nothing that was applied concerned this session.
+    if (device === undefined || !holdsKey(device, this.#caller.spki)) {
+      this.#fail(device === undefined ? REMOVED : SUSPENDED);
+      return;
+    }
+    this.#live = true;
+    this.#watchEntrance(1);
+    const obeyed = this.#stopReport?.stop ?? null;
+    this.#write({
+      kind: 'welcome',
+      device: device.id,
+      node,
+      site: authority.member(node)?.site ?? '',
+      policy: authority.policyFor(device),
+      stop: device.stop === null ? null : { order: device.stop.leaf, reason: device.stop.reason },
+      lastSequence: device.lastSequence,
+      ...(obeyed !== null && device.stop === null ? { released: { order: obeyed.order } } : {}),
+    });
+    this.#notices?.look();
+  }
+
+  #answerTime(nonce: Uint8Array, received: ClockReading): void {
+    const transmitted = this.#node.env.clockReading();
+    this.#write({
+      kind: 'time',
+      nonce,
+      received,
+      transmitted,
+      clockState: transmitted.state,
+      leap: transmitted.leap,
+      uncertified: !this.#node.certified(),
+    });
+  }
+
+  #auditRequested(request: number): void {
+    const { env, authority, lastAudits } = this.#node;
+    const session = this.#session;
+    const device = authority.device(this.#deviceId);
+    if (session === null || device === undefined) return;
+    if (this.#measuring !== null) {
+      if (request <= this.#measuring.request) return;
+      // The client has given it up, because its clock had no reading for a moment: it would wait until the probe times out.
+      this.#measuring.end('PROBE_TIMEOUT');
+    }
+    const known = authority.auditOfRequest(device.id, session, request);
+    if (known !== undefined) {
+      this.#outcomeOf(known, request);
+      return;
+    }
+    const reading = env.clockReading();
+    const mono = env.mono();
+    const last = lastAudits.get(device.id);
+    const due = last === undefined ? mono : monoNs(last + AUDIT_SPACING);
+    const isTooSoon = due - mono > AUDIT_JITTER;
+    const reason = isTooSoon ? 'RATE_LIMITED' : this.#node.mayMeasure(reading)?.reason;
+    if (reason !== undefined) {
+      this.#write(withoutVerdict(request, reason));
+      return;
+    }
+    this.#lastAudit = mono;
+    lastAudits.set(device.id, due > mono ? due : mono);
+    this.#lastRequest = request;
+    this.#measuring = new ClientMeasurement(
+      this.#node,
+      {
+        device: device.id,
+        session,
+        request,
+        spki: this.#caller.spki,
+        maxDelay: authority.policyFor(device).maxDelay,
+      },
+      reading,
+      (message) => this.#write(message),
+      (result) => {
+        this.#measuring = null;
+        if (typeof result === 'string') this.#write(withoutVerdict(request, result));
+        else this.#commit(result);
+      },
+    );
+    this.#measuring.probe();
+  }
+
+  #commit(facts: MeasurementFacts): void {
+    const { env, authority, issuance, testimony } = this.#node;
+    const { session, request } = facts;
+    // What will confirm the measurement starts now, in parallel with the commit.
+    if (authority.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
+    // What restricts acts first: a failure is told at once, and recorded after.
+    const foreseen = issuance.foresee(facts);
+    if (foreseen !== null) this.#write(foreseen);
+    testimony.measure(facts, (result) => {
+      if (this.#closed || foreseen !== null) return;
+      const audit = authority.auditOfRequest(this.#deviceId, session, request);
+      if (audit !== undefined) {
+        // A pass now waits for the node's clock, and is certified together with others: no reason to keep the next client out.
+        if (audit.judgement.verdict === 'pass') this.#isIn();
+        this.#outcomeOf(audit, request);
+      } else if (result.status === 'refused') this.#write(withoutVerdict(request, 'COMMAND_REFUSED'));
+      else this.#write(withoutVerdict(request, 'OUTCOME_UNKNOWN'));
+    });
+  }
+
+  #outcomeAsked(request: number): void {
+    if (this.#session === null) return;
+    const known = this.#node.authority.auditOfRequest(this.#deviceId, this.#session, request);
+    if (known === undefined) this.#write(withoutVerdict(request, 'NOT_FOUND'));
+    else this.#outcomeOf(known, request);
+  }
+
+  #outcomeOf(audit: Audit, request: number): void {
+    if (this.#awaited.has(request)) return;
+    this.#awaited.set(request, () => undefined);
+    const cancel = this.#node.outcomes.tell(audit, request, (outcome) => {
+      this.#awaited.delete(request);
+      if (this.#closed) return;
+      this.#write(outcome);
+      if (outcome.receipt.length > 0 && request === this.#lastRequest && this.#lastAudit !== null) {
+        this.#node.observer?.certified(durNs(this.#node.env.mono() - this.#lastAudit));
+      }
+    });
+    // Unless the answer has come already.
+    if (this.#awaited.has(request)) this.#awaited.set(request, cancel);
+  }
+
+  #stopAcknowledged(order: number, statement: Uint8Array, signature: Uint8Array): void {
+    const device = this.#node.authority.device(this.#deviceId);
+    if (device?.stop?.leaf !== order || device.stop.acknowledgedLeaf !== null) return;
+    const { cluster, env, testimony } = this.#node;
+    if (!isStopSigned(cluster, { order, statement, signature }, [this.#caller.spki], env.verifier)) {
+      this.#fail(
+        refusal('MALFORMED_MESSAGE', 'the session key did not sign that this order was carried out'),
+      );
+      return;
+    }
+    // An acknowledgement goes through consensus. One at a time is enough: the log is shared with others.
+    if (this.#acknowledging) return;
+    this.#acknowledging = true;
+    testimony.stopAcknowledged(device.id, order, statement, signature, () => (this.#acknowledging = false));
+  }
+
+  #write(message: SessionResponse): void {
+    // After an inconclusive audit it tries again: if the next one were let in then, all would try at once, and delay each other's probes.
+    if (message.kind === 'outcome' && message.verdict !== 'inconclusive') this.#isIn();
+    if (!this.#closed && !this.#send(message)) {
+      this.#fail(refusal('SLOW_CONSUMER', 'the client does not read what it is sent'));
+    }
+  }
+
+  #fail(reason: Refusal): void {
+    if (this.#closed) return;
+    this.closed();
+    this.#end(reason);
+  }
+}
+
+const refusal = (reason: string, detail: string): Refusal => ({ reason, detail });
+
+const SUSPENDED = refusal('CREDENTIAL_SUSPENDED', 'the key was suspended');
+const REMOVED = refusal('CLIENT_NOT_REGISTERED', 'the registration was taken back');
+
+function busy(pause: DurNs): Refusal {
+  const retryAfterMs = Number(pause / NS_PER_MS);
+  const detail = `many clients connect at the same time; come back in ${retryAfterMs} ms`;
+  return { reason: 'OVERLOADED', detail, retryAfterMs };
+}
+
+function holdsKey(device: Device, spki: Uint8Array): boolean {
+  return device.credentials.some((credential) => !credential.suspended && equalBytes(credential.spki, spki));
+}

@@ -1,0 +1,60 @@
+/**
+ * A caller that is refused tries again several times a second. The first refusal is recorded at
+ * once, further ones once a minute, as a count: otherwise each would cost the cluster a log entry.
+ */
+
+import { NS_PER_S, type MonoNs } from '../../time/types.js';
+
+export interface Denial {
+  readonly identity: string;
+  readonly reason: string;
+  /** From where, if the connection told. */
+  readonly address: string | undefined;
+}
+
+const MINUTE = 60n * NS_PER_S;
+/** For reading, which is no incident, and which some programs do all day. */
+export const HOUR = 60n * MINUTE;
+/** Different denials that are counted at a time. Beyond that, each one is recorded. */
+const MOST = 256;
+
+export class Denials {
+  readonly #mono: () => MonoNs;
+  readonly #tell: (denial: Denial, count: number) => void;
+  readonly #period: bigint;
+  /** Told within this period, with the last of each and how many came since. */
+  readonly #known = new Map<string, { last: Denial; count: number }>();
+  #periodEnds = 0n;
+
+  /** @param period in which the first one is told at once, and the others are counted */
+  constructor(mono: () => MonoNs, tell: (denial: Denial, count: number) => void, period = MINUTE) {
+    this.#period = period;
+    this.#mono = mono;
+    this.#tell = tell;
+  }
+
+  happened(denial: Denial): void {
+    this.look();
+    const key = JSON.stringify([denial.identity, denial.reason]);
+    const known = this.#known.get(key);
+    if (known !== undefined) {
+      known.last = denial;
+      known.count += 1;
+      return;
+    }
+    if (this.#known.size < MOST) this.#known.set(key, { last: denial, count: 0 });
+    this.#tell(denial, 1);
+  }
+
+  /** Called periodically: once the period is over, records what was only counted. Callers that still try stay known. */
+  look(): void {
+    const now = this.#mono();
+    if (now < this.#periodEnds) return;
+    this.#periodEnds = now + this.#period;
+    for (const [key, known] of this.#known) {
+      if (known.count === 0) this.#known.delete(key);
+      else this.#tell(known.last, known.count);
+      known.count = 0;
+    }
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Writes what a subscriber reads of a notice, from the log: the notice, the record that it is about, and what lies beside them. Whatever
+ * was erased there meanwhile is left out.
+ */
+
+import type { DetachedBody } from '../../audit/types.js';
+import type { Authority } from '../../authority/api.js';
+import type { NoticeKind } from '../../authority/subscribers/notice-kinds.js';
+import { decodeDetails, type SubscriberDetails } from '../../authority/subscribers/details.js';
+import { decode, type CborMap } from '../../base/cbor.js';
+import { isMap, parse } from '../../base/cbor-reader.js';
+import { messageOf } from '../../notices/index.js';
+import { severalLines, type Message } from '../../notices/template.js';
+import type { Foundation } from '../components.js';
+import { noticeIn, plainValuesOf, valuesOf, type NoticeRecord } from '../../notices/values.js';
+import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
+import { parseIdentity } from '../../verify/identity.js';
+
+const utf8 = new TextDecoder('utf-8');
+
+export interface Letter extends Message {
+  /** Leaf of the notice. */
+  readonly notice: number;
+  readonly topic: NoticeKind;
+  /** What it says, for programs. */
+  readonly values: Readonly<Record<string, string>>;
+}
+
+type Done<T> = (value: T) => void;
+
+export interface LettersDeps {
+  readonly cluster: string;
+  readonly authority: Pick<Authority, 'device' | 'noticeText'>;
+  /** Null if this node cannot read it now. */
+  readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
+  /** Null if it was erased, or is not here. */
+  readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
+  readonly leapTable: () => LeapTable;
+  /** Whom subscribers ask. */
+  readonly contact: string | undefined;
+}
+
+/** What was read for one letter. */
+interface Sources {
+  readonly notice: NoticeRecord;
+  readonly behind: CborMap | null;
+  readonly words: Uint8Array | null;
+  readonly template: Uint8Array | null;
+}
+
+export class Letters {
+  readonly #deps: LettersDeps;
+
+  constructor(deps: LettersDeps) {
+    this.#deps = deps;
+  }
+
+  /** Name, language and contacts; null if they were erased, or were never given. */
+  details(hash: Uint8Array | null, done: Done<SubscriberDetails | null>): void {
+    this.#body(hash, (bytes) => done(bytes === null ? null : decodeDetails(bytes)));
+  }
+
+  /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
+  write(leaf: number, to: SubscriberDetails | null, done: Done<Letter | null>): void {
+    const language = to?.language ?? 'en';
+    this.#record(leaf, (record) => {
+      const notice = record === null ? null : noticeIn(leaf, record);
+      if (notice === null) {
+        done(null);
+        return;
+      }
+      this.#record(notice.about, (behind) => {
+        this.#body(wordsOf(behind), (words) => {
+          this.#body(this.#deps.authority.noticeText(notice.kind, language), (template) =>
+            done(this.#letter({ notice, behind, words, template }, to)),
+          );
+        });
+      });
+    });
+  }
+
+  #letter({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): Letter {
+    const { cluster, contact, leapTable } = this.#deps;
+    const language = to?.language ?? 'en';
+    const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
+    const values = {
+      ...valuesOf(notice, behind, reader),
+      service: cluster,
+      contact,
+      subscriber: to?.name,
+      words: words === null ? undefined : severalLines(utf8.decode(words)),
+    };
+    const own = template === null ? null : utf8.decode(template);
+    return {
+      notice: notice.leaf,
+      topic: notice.kind,
+      values: plainValuesOf(notice, reader.leapTable),
+      ...messageOf(notice.kind, language, own, values),
+    };
+  }
+
+  #nameOf(id: string): string | undefined {
+    const device = this.#deps.authority.device(id);
+    return device === undefined ? undefined : parseIdentity(device.identity).name;
+  }
+
+  #record(leaf: number, done: Done<CborMap | null>): void {
+    this.#deps.leaf(leaf, (bytes) => {
+      const record = bytes === null ? null : parse(() => decode(bytes));
+      done(record?.ok === true && isMap(record.value) ? record.value : null);
+    });
+  }
+
+  #body(hash: Uint8Array | null, done: Done<Uint8Array | null>): void {
+    if (hash === null) done(null);
+    else this.#deps.body(hash, (body) => done(body?.bytes ?? null));
+  }
+}
+
+/** Letters of this node, whatever its state is at the time. */
+export const lettersOf = ({ env, options, parts }: Foundation): Letters =>
+  new Letters({
+    cluster: options.genesis.clusterId,
+    authority: {
+      device: (id) => parts().authority.device(id),
+      noticeText: (...which) => parts().authority.noticeText(...which),
+    },
+    leaf: (index, done) => parts().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
+    body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
+    leapTable: options.notices?.leapTable ?? (() => builtinLeapTable),
+    contact: options.notices?.contact ?? undefined,
+  });
+
+/** Only what a person wrote to subscribers: other bodies are not for them. */
+function wordsOf(behind: CborMap | null): Uint8Array | null {
+  const hash = behind?.get('type') === 'noticeOrder' ? behind.get('details') : undefined;
+  return hash instanceof Uint8Array ? hash : null;
+}

@@ -1,0 +1,111 @@
+/**
+ * What a client is told about an audit, and when: a failure or an inconclusive measurement once it is committed, a pass
+ * only when a published checkpoint covers the record of its certificate. Every retry gives the same bytes of
+ * certificate; the receipt is made against the newest published checkpoint that covers it.
+ */
+
+import type { Audit } from '../../authority/model.js';
+import { durNs } from '../../time/types.js';
+import type { OutcomeMessage } from '../../wire/messages.js';
+
+export interface OutcomeSource {
+  /** The audit as it stands now. */
+  readonly current: (audit: Audit) => Audit | undefined;
+  readonly publishedSize: () => number;
+  /** Somebody waits for a checkpoint that covers the records of now. */
+  readonly wanted: () => void;
+  /** Receipt bundle for an issued audit; null when it cannot be made (damaged storage: recorded elsewhere). */
+  readonly receipt: (audit: Audit, done: (receipt: Uint8Array | null) => void) => void;
+}
+
+interface Waiting {
+  /** As it stood when it was last looked at: others of the device may have taken its place in the state since. */
+  audit: Audit;
+  readonly request: number;
+  readonly done: (outcome: OutcomeMessage) => void;
+}
+
+export class Outcomes {
+  readonly #source: OutcomeSource;
+  readonly #node: string;
+  readonly #waiting = new Set<Waiting>();
+
+  constructor(source: OutcomeSource, node: string) {
+    this.#source = source;
+    this.#node = node;
+  }
+
+  /**
+   * Answers when the outcome is final. An audit that another node is still working on is answered at once as pending:
+   * that node may be gone, and the client does better to ask for a new audit here. Nor may it still see to the publication of what it
+   * has certified, so this node does. Returns the cancellation.
+   */
+  tell(audit: Audit, request: number, done: (outcome: OutcomeMessage) => void): () => void {
+    const current = this.#source.current(audit) ?? audit;
+    if (current.outcome === null && current.node !== this.#node) {
+      done(withoutVerdict(request, 'AUDIT_PENDING'));
+      return () => undefined;
+    }
+    const waiting = { audit: current, request, done };
+    this.#waiting.add(waiting);
+    this.#answer(waiting);
+    if (this.#waiting.has(waiting) && current.outcome !== null) this.#source.wanted();
+    return () => this.#waiting.delete(waiting);
+  }
+
+  /** Something was applied or published: whoever waited for it is answered. */
+  advance(): void {
+    for (const waiting of this.#waiting) this.#answer(waiting);
+  }
+
+  /** Unless it is too early. */
+  #answer(waiting: Waiting): void {
+    const current = this.#source.current(waiting.audit) ?? waiting.audit;
+    waiting.audit = current;
+    const { outcome } = current;
+    if (outcome === null) return;
+    if (outcome.kind === 'certified' && this.#source.publishedSize() <= outcome.leaf) return;
+    this.#waiting.delete(waiting);
+    if (outcome.kind === 'certified') {
+      this.#deliver(current, waiting);
+      return;
+    }
+    const reason = outcome.kind === 'failed' ? 'OFFSET_OUTSIDE_LIMIT' : outcome.reason;
+    waiting.done(outcomeMessage(current, waiting.request, reason, outcome.kind === 'voided'));
+  }
+
+  #deliver(audit: Audit, waiting: Waiting): void {
+    this.#source.receipt(audit, (receipt) => {
+      if (receipt === null) {
+        waiting.done(withoutVerdict(waiting.request, 'STORAGE_FAILED'));
+        return;
+      }
+      waiting.done({
+        ...outcomeMessage(audit, waiting.request, '', false),
+        receipt,
+        lease: audit.policy.lease,
+      });
+    });
+  }
+}
+
+/** An answer to a request that got no sequence number: measure again. */
+export const withoutVerdict = (request: number, reason: string): OutcomeMessage => ({
+  kind: 'outcome',
+  request,
+  sequence: 0,
+  verdict: 'inconclusive',
+  reason,
+  low: durNs(0n),
+  high: durNs(0n),
+  receipt: new Uint8Array(0),
+  lease: durNs(0n),
+  voided: false,
+});
+
+const outcomeMessage = (
+  { sequence, judgement: { verdict, low, high } }: Audit,
+  request: number,
+  reason: string,
+  voided: boolean,
+): OutcomeMessage => ({ ...withoutVerdict(request, reason), sequence, verdict, low, high, voided });

@@ -1,0 +1,53 @@
+/**
+ * The measurements that this process made itself. The log says who measured, but not who put that into the log:
+ * with the keys of another node, somebody could otherwise have this one confirm and sign what it never measured.
+ */
+
+import { encodeCommand } from '../../authority/commands/commands.js';
+import type { MeasurementFacts } from '../../authority/model.js';
+import type { DurNs, MonoNs } from '../../time/types.js';
+import { NS_PER_S } from '../../time/types.js';
+import { hexOf } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+
+/** What was never applied is forgotten after this. */
+const REMEMBERED = (24n * 3600n * NS_PER_S) as DurNs;
+const FORGET_EVERY = 1024;
+
+export class OwnMeasurements {
+  readonly #mono: () => MonoNs;
+  /** When each was measured, oldest first. */
+  readonly #facts = new Map<string, MonoNs>();
+
+  constructor(mono: () => MonoNs) {
+    this.#mono = mono;
+  }
+
+  add(facts: MeasurementFacts): void {
+    this.#facts.set(fingerprint(facts), this.#mono());
+    if (this.#facts.size % FORGET_EVERY === 0) this.#forget();
+  }
+
+  has(facts: MeasurementFacts): boolean {
+    return this.#facts.has(fingerprint(facts));
+  }
+
+  /** The audit has its outcome, or was refused. */
+  ended(facts: MeasurementFacts): void {
+    this.#facts.delete(fingerprint(facts));
+  }
+
+  #forget(): void {
+    const now = this.#mono();
+    for (const [name, since] of this.#facts) {
+      if (now - since < REMEMBERED) return;
+      this.#facts.delete(name);
+    }
+  }
+}
+
+const none = new Uint8Array(16);
+
+/** Of everything that was said of it, as apply reads it back. */
+const fingerprint = (facts: MeasurementFacts): string =>
+  hexOf(sha256(encodeCommand('', none, { kind: 'measure', facts })));

@@ -1,0 +1,147 @@
+/**
+ * The sessions of clients with this node: opened for whom replicated state admits, given what a measurement needs of the
+ * node, and ended together when the node stops serving.
+ */
+
+import type { AuthorityEvent } from '../../authority/api.js';
+import type { OrderCommand } from '../../authority/commands/commands.js';
+import type { MonoNs } from '../../time/types.js';
+import type { Refusal, SessionResponse } from '../../wire/messages.js';
+import { admission } from './admission.js';
+import { Arrivals, type ArrivalCounts } from './admission-queue.js';
+import { AuditSession, type SessionNode } from './audit-session.js';
+import type { Letters } from './notice-renderer.js';
+import { measuringRefusal } from '../health/impairments.js';
+import { RecoveryGate } from '../recovery/gate.js';
+import { ReportedStops, type ReportedStop } from '../recovery/reported-stops.js';
+import { SessionNotices } from './session-notices.js';
+import type { SessionCaller, SessionPeer } from '../node-api.js';
+import type { Foundation } from '../components.js';
+
+export class Sessions {
+  readonly #node: Foundation;
+  readonly #certified: () => boolean;
+  readonly #letters: Letters;
+  readonly #open = new Set<AuditSession>();
+  readonly #lastAudits = new Map<string, MonoNs>();
+  readonly #arrivals: Arrivals;
+  readonly #reported: ReportedStops;
+  /** Devices that were told to stop by an order that is not committed yet. */
+  readonly #stoppedAhead = new Set<string>();
+
+  /** @param certified whether a client that stays here can get a certificate */
+  constructor(node: Foundation, letters: Letters, certified: () => boolean) {
+    this.#node = node;
+    this.#certified = certified;
+    this.#letters = letters;
+    this.#arrivals = new Arrivals(node.env.timers, node.env.mono);
+    this.#reported = new ReportedStops(node.env.notifier);
+  }
+
+  get arrivals(): ArrivalCounts {
+    return this.#arrivals.counts;
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  isConnected(device: string): boolean {
+    for (const session of this.#open) if (session.live && session.device === device) return true;
+    return false;
+  }
+
+  reportedStop(device: string): ReportedStop | undefined {
+    return this.#reported.of(device);
+  }
+
+  /** The caller has been authenticated; whether it is registered is judged here. */
+  open(
+    caller: SessionCaller,
+    send: (message: SessionResponse) => boolean,
+    end: (reason: Refusal | null) => void,
+  ): SessionPeer {
+    const { condition, parts } = this.#node;
+    const { authority } = parts();
+    const refused = condition.unable ?? admission(authority, { ...caller, role: 'client' });
+    const device = authority.deviceByIdentity(caller.identity);
+    if (refused !== null || device === undefined) {
+      end(refused);
+      return { receive: () => undefined, closed: () => undefined };
+    }
+    const ended = (reason: string): void => {
+      if (!this.#open.delete(session) || session.openedAs === null) return;
+      parts().testimony.sessionClose(device.id, session.openedAs, reason);
+    };
+    const session: AuditSession = new AuditSession(this.#port(), device, caller, send, (reason) => {
+      ended(reason?.reason ?? 'ENDED_BY_NODE');
+      end(reason);
+    });
+    this.#open.add(session);
+    return {
+      receive: (message) => session.receive(message),
+      closed: () => {
+        ended('ENDED_BY_CLIENT');
+        session.closed();
+      },
+    };
+  }
+
+  applied(event: AuthorityEvent): void {
+    this.#reported.applied(event);
+    for (const session of this.#open) session.applied(event);
+  }
+
+  /**
+   * Restrictions act first and are recorded afterwards: the device
+   * has to stop now, although nobody can commit the order yet.
+   */
+  stopAhead(order: OrderCommand): void {
+    const { env, parts, spool } = this.#node;
+    const stop = parts().authority.orderedStop(order, env.clockReading());
+    if (stop === null || this.#stoppedAhead.has(stop.device)) return;
+    this.#stoppedAhead.add(stop.device);
+    this.#tellStop(stop.device, stop.reason);
+    spool.record(order, () => {
+      this.#stoppedAhead.delete(stop.device);
+      // Refused after all, e.g. because its signer was suspended where there was a quorum.
+      if (parts().authority.device(stop.device)?.stop === null) this.#tellStop(stop.device, null);
+    });
+  }
+
+  #tellStop(device: string, reason: string | null): void {
+    for (const session of this.#open) if (session.device === device) session.stopAhead(reason);
+  }
+
+  /** Every client is told to go elsewhere, and why. */
+  endAll(reason: Refusal): void {
+    for (const session of [...this.#open]) session.goAway(reason);
+  }
+
+  #port(): SessionNode {
+    const { env, options, run, parts } = this.#node;
+    const { authority, testimony, issuance, outcomes, holds, ledger, caughtUp } = parts();
+    const letters = this.#letters;
+    return {
+      env,
+      cluster: options.genesis.clusterId,
+      node: options.node,
+      run,
+      authority,
+      testimony,
+      issuance,
+      outcomes,
+      notices: (...client) =>
+        new SessionNotices(
+          { env, cluster: options.genesis.clusterId, authority, letters, testimony },
+          ...client,
+        ),
+      recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
+      arrivals: this.#arrivals,
+      lastAudits: this.#lastAudits,
+      observer: options.observer,
+      mayMeasure: (reading) => measuringRefusal(this.#node, reading),
+      certified: this.#certified,
+    };
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * A membership, prepared for what the core asks of it: which voter sets must agree, which peers to replicate to,
+ * and whose messages count.
+ *
+ * Invariant (pitfalls L13, L14): a participant is a name *and* an incarnation. Messages of a retired participant
+ * have no effect; a reply counts only if it comes from the very participant that the membership names.
+ */
+
+import type { Standing } from '../../driver-api.js';
+import type { Learner, Membership, Voter } from '../../membership.js';
+import type { Incarnation, NodeId } from '../../types.js';
+import type { VoterSets } from '../quorum.js';
+
+/**
+ * `unknown` does not mean hostile. A node that was down does not know who joined meanwhile: it must hear their vote
+ * requests, and follow them when they lead (thesis 4.1), or it would never catch up. Their *replies* do not count.
+ */
+export type Acquaintance = 'member' | 'unknown' | 'retired';
+
+export class Members {
+  readonly membership: Membership;
+  /** One set, or two while joint. */
+  readonly sets: VoterSets;
+  /** All other members, learners included, in a fixed order. */
+  readonly peers: readonly NodeId[];
+  /** All other voters; while joint, those of both sets. */
+  readonly voterPeers: readonly NodeId[];
+  /** How this node itself takes part. */
+  readonly standing: Standing;
+  readonly priority: number;
+  /** Some voter's incarnation is not recorded yet: the cluster is being born. */
+  readonly unbound: boolean;
+  readonly #voters = new Map<NodeId, Voter>();
+  readonly #learners = new Map<NodeId, Learner>();
+
+  constructor(membership: Membership, self: NodeId, incarnation: Incarnation) {
+    this.membership = membership;
+    const { voters, outgoing, learners } = membership;
+    // Incoming voters last, so that they override outgoing ones.
+    for (const voter of [...(outgoing ?? []), ...voters]) this.#voters.set(voter.id, voter);
+    for (const learner of learners) this.#learners.set(learner.id, learner);
+    const idsOf = (set: readonly Voter[]): readonly NodeId[] => set.map((voter) => voter.id);
+    this.sets = outgoing === null ? [idsOf(voters)] : [idsOf(voters), idsOf(outgoing)];
+    const others = (ids: Iterable<NodeId>): readonly NodeId[] =>
+      [...new Set(ids)].filter((id) => id !== self).sort();
+    this.voterPeers = others(this.#voters.keys());
+    this.peers = others([...this.#voters.keys(), ...this.#learners.keys()]);
+    this.unbound = [...this.#voters.values()].some((voter) => voter.incarnation === null);
+    const mine = this.acquaintance(self, incarnation) === 'member';
+    this.standing = mine ? this.standingOf(self) : 'outside';
+    this.priority = this.#voters.get(self)?.priority ?? 0;
+  }
+
+  get joint(): boolean {
+    return this.membership.outgoing !== null;
+  }
+
+  voter(id: NodeId): Voter | undefined {
+    return this.#voters.get(id);
+  }
+
+  learner(id: NodeId): Learner | undefined {
+    return this.#learners.get(id);
+  }
+
+  standingOf(id: NodeId): Standing {
+    const voter = this.#voters.get(id);
+    if (voter !== undefined) return voter.kind === 'full' ? 'voter' : 'witness';
+    return this.#learners.get(id)?.kind ?? 'outside';
+  }
+
+  acquaintance(id: NodeId, incarnation: Incarnation): Acquaintance {
+    const named = this.#voters.get(id) ?? this.#learners.get(id);
+    if (named !== undefined && named.incarnation === incarnation) return 'member';
+    for (const one of this.membership.retired) {
+      if (one.id === id && one.incarnation === incarnation) return 'retired';
+    }
+    return named !== undefined && named.incarnation === null ? 'member' : 'unknown';
+  }
+}

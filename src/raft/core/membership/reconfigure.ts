@@ -1,0 +1,187 @@
+/**
+ * The leader's part in changing the membership (thesis 4.3, 4.2): one change at a time, through a joint
+ * configuration whenever voters differ, finished by whoever leads. Learners that have caught up become voters.
+ *
+ * Invariants: no change is appended before an entry of the leader's own term is committed (pitfall M1), nor
+ * while another change is uncommitted. A joint configuration is left by this leader or the next one (M7). A
+ * leader that the new configuration no longer names hands over to a voter that already holds that
+ * configuration (M8). An unreachable or lagging node never becomes a voter (M9).
+ */
+
+import type { ChangeResult, ChangeRefusal } from '../../driver-api.js';
+import { encodeMembership, type Membership, type MembershipTarget, type Voter } from '../../membership.js';
+import { logIndex, type Entry, type LogIndex, type NodeId } from '../../types.js';
+import { assert } from '../assert.js';
+import { firstStep, leaveJoint, newVoters, problemOfChange, promoting } from './membership-rules.js';
+import { appendOwn } from '../own-entries.js';
+import type { Progress } from '../progress.js';
+import { quorumValue } from '../quorum.js';
+import { quorumHeardAt, wantRound } from '../reads/rounds.js';
+import type { CoreState, Leading } from '../state.js';
+import { leaveOffice, mayStay } from '../transfer.js';
+
+/** A learner without progress for that many election timeouts is reported. */
+const BEHIND_AFTER_TIMEOUTS = 10;
+
+export function configEntry(state: CoreState, index: LogIndex, membership: Membership): Entry {
+  const { term, log } = state;
+  return { index, term, kind: 'config', time: log.lastTime, payload: encodeMembership(membership) };
+}
+
+function appendConfig(state: CoreState, leading: Leading, membership: Membership): LogIndex {
+  const index = logIndex(state.log.lastIndex + 1);
+  appendOwn(state, leading, [configEntry(state, index, membership)], 0);
+  return index;
+}
+
+/**
+ * The first leader of a cluster has the votes of all members, and records
+ * the incarnations that they voted as. Null for every later leader.
+ */
+export function bindingMembership({ memberships, votedAs, config }: CoreState): Membership | null {
+  const { membership, unbound } = memberships.members;
+  if (!unbound) return null;
+  const bind = (voter: Voter): Voter => {
+    const heard = voter.id === config.id ? config.incarnation : votedAs.get(voter.id);
+    const incarnation = voter.incarnation ?? heard;
+    assert(incarnation !== undefined, 'at its birth a cluster is led only by the choice of all');
+    return { ...voter, incarnation };
+  };
+  const { voters, outgoing } = membership;
+  return { ...membership, voters: voters.map(bind), outgoing: outgoing?.map(bind) ?? null };
+}
+
+/** @returns why no change can begin now, or null */
+function obstacle(state: CoreState, leading: Leading): readonly [ChangeRefusal, string] | null {
+  const { memberships, commit } = state;
+  if (state.transfer !== null || !mayStay(state)) return ['notYet', 'the leader is handing over'];
+  if (commit < leading.termStart) return ['notYet', 'the leader has not committed an entry of its term yet'];
+  if (memberships.index > commit || memberships.members.joint || state.change !== null) {
+    return ['changeUnderWay', `the change at entry ${memberships.index} is not finished`];
+  }
+  return null;
+}
+
+export function changeMembership(state: CoreState, request: number, target: MembershipTarget): void {
+  const say = (result: ChangeResult): void => {
+    state.out.push({ kind: 'changed', request, result });
+  };
+  const { leading } = state;
+  if (leading === null) {
+    say({ status: 'notLeader', leader: state.leader });
+    return;
+  }
+  const refusal = obstacle(state, leading) ?? unfit(state, leading, target);
+  if (refusal === null) begin(state, leading, target, request);
+  else say({ status: 'refused', reason: refusal[0], problem: refusal[1] });
+}
+
+/** @returns why this target cannot be reached, or null */
+function unfit(
+  state: CoreState,
+  leading: Leading,
+  target: MembershipTarget,
+): readonly [ChangeRefusal, string] | null {
+  const { membership } = state.memberships.members;
+  const problem = problemOfChange(membership, target);
+  if (problem !== null) return ['illegal', problem];
+  for (const { id } of newVoters(membership, target)) {
+    if (!hasCaughtUp(state, leading.progress.get(id))) {
+      return ['notCaughtUp', `${id} is not a learner that has caught up: add it as a staging learner`];
+    }
+  }
+  return absence(state, leading, target.voters);
+}
+
+/**
+ * A change that the future voters cannot commit can be neither finished nor
+ * taken back: the joint configuration could not elect a leader any more.
+ * @returns why these voters could not go on, or null
+ */
+function absence(
+  state: CoreState,
+  leading: Leading,
+  voters: readonly Voter[],
+): readonly [ChangeRefusal, string] | null {
+  const { config, now } = state;
+  const sets = [voters.map(({ id }) => id)];
+  if (now - quorumHeardAt(state, leading, sets) >= config.electionMin) {
+    return ['noQuorum', 'no majority of the voters to be is heard'];
+  }
+  const isThere = (id: NodeId): boolean =>
+    id === config.id || leading.progress.get(id)?.isThere(now, config.electionMin) === true;
+  if (quorumValue(sets, (id) => (isThere(id) ? 1 : 0)) === 0) {
+    return ['notYet', 'this leader is new, and no majority of the voters to be has answered it'];
+  }
+  // With only witnesses left, a leader would accept no proposals, and so no order that could repair this.
+  if (!voters.some(({ id, kind }) => kind === 'full' && isThere(id))) {
+    return ['noQuorum', 'no full voter of those to be is heard'];
+  }
+  return null;
+}
+
+function hasCaughtUp(state: CoreState, peer: Progress | undefined): boolean {
+  if (peer === undefined || peer.regressed) return false;
+  return peer.catchUp.caughtUp && state.now - peer.contactAt < state.config.electionMin;
+}
+
+function begin(state: CoreState, leading: Leading, target: MembershipTarget, request: number | null): void {
+  const step = firstStep(state.memberships.members.membership, target);
+  if (request !== null) state.change = { request, term: state.term, index: null };
+  const index = appendConfig(state, leading, step);
+  if (state.change !== null && step.outgoing === null) state.change.index = index;
+}
+
+/** The commit index moved: goes on with the reads and the membership change that waited for it. */
+export function afterCommit(state: CoreState, leading: Leading): void {
+  const { memberships, commit } = state;
+  wantRound(state, leading);
+  if (memberships.index > commit) return;
+  const { joint, membership } = memberships.members;
+  if (joint) {
+    const index = appendConfig(state, leading, leaveJoint(membership));
+    if (state.change !== null) state.change.index = index;
+  } else if (!mayStay(state)) leaveOffice(state, leading);
+}
+
+/**
+ * At the end of each step: answers the caller of a change once it
+ * is finished, or once this node can no longer see how it ends.
+ */
+export function settleChange(state: CoreState): void {
+  const { change, applied, log } = state;
+  if (change === null) return;
+  const say = (result: ChangeResult): void => {
+    state.change = null;
+    state.out.push({ kind: 'changed', request: change.request, result });
+  };
+  if (change.index !== null && applied >= change.index) {
+    const stands = log.termAt(change.index) === change.term;
+    say(stands ? { status: 'applied', index: change.index } : { status: 'unknown' });
+  } else if (state.leading === null || state.term !== change.term) say({ status: 'unknown' });
+}
+
+/** A learner answered: how far has it come, and may it vote now? */
+export function tendLearner(state: CoreState, leading: Leading, peer: Progress): void {
+  const learner = state.memberships.members.learner(peer.id);
+  if (learner === undefined) return;
+  peer.catchUp.progressed(peer.match, state.log.lastIndex, state.now, state.config.electionMin);
+  if (learner.kind !== 'staging' || !peer.ready || !hasCaughtUp(state, peer)) return;
+  if (obstacle(state, leading) !== null) return;
+  const target = promoting(state.memberships.members.membership, learner);
+  if (unfit(state, leading, target) === null) begin(state, leading, target, null);
+}
+
+/** Reports staging learners that do not catch up. They are not promoted; whoever added them decides. */
+export function reportBehind(state: CoreState, leading: Leading): void {
+  const { learners } = state.memberships.members.membership;
+  for (const { id, kind } of learners) {
+    const peer = leading.progress.get(id);
+    if (kind !== 'staging' || peer === undefined) continue;
+    const { catchUp, match } = peer;
+    if (!catchUp.behind(state.now, BEHIND_AFTER_TIMEOUTS * state.config.electionMax)) continue;
+    const { lastIndex } = state.log;
+    const event = { kind: 'learnerBehind', peer: id, rounds: catchUp.rounds, match, lastIndex } as const;
+    state.out.push({ kind: 'event', event });
+  }
+}

@@ -1,0 +1,242 @@
+/**
+ * The gate of a listener. Every call passes it before its message is read: authentication (the identity in the certificate),
+ * authorisation (method × role, and replicated state), and limits. A refused call ends with the reason; refusals by
+ * authentication or authorisation are reported to the node, which records them in the audit log.
+ */
+
+import {
+  ServerInterceptingCall,
+  status as grpcStatus,
+  type Metadata,
+  type ServerInterceptor,
+} from '@grpc/grpc-js';
+import { callerOf } from '../pki/tls.js';
+import { isErrorReason, reasonInfo } from '../wire/reasons.js';
+import { mayCall, tellsOfOthers, type ListenerName } from './access.js';
+import { hasEnded, whenEnded } from './certificate-end.js';
+import type { Caller, NodeDoors } from './backend.js';
+import { statusOf } from './errors.js';
+import { RpcError } from '../wire/rpc-error.js';
+import { IdentityLimits, type RpcLimits } from './limits.js';
+import { limitReceived } from './peers/received-messages.js';
+import { breakStream, GRACE_MS } from './reset-stream.js';
+import type { Refusal } from '../wire/messages.js';
+import { posixLabel, type PosixSeconds } from '../base/calendar.js';
+import type { Role } from '../verify/identity.js';
+
+/** One call, for metrics. */
+export interface CallEvent {
+  readonly listener: ListenerName;
+  /** `/package.Service/Method`; only methods that exist. */
+  readonly method: string;
+  /** Name of the gRPC status, e.g. OK. */
+  readonly status: string;
+  readonly seconds: number;
+  readonly stream: boolean;
+}
+
+export interface CallObserver {
+  readonly onCall: (event: CallEvent) => void;
+  readonly onDenied: (listener: ListenerName, reason: string) => void;
+}
+
+export interface GuardOptions {
+  readonly listener: ListenerName;
+  readonly clusterId: string;
+  readonly doors: Pick<NodeDoors, 'admission' | 'denied' | 'read'>;
+  readonly limits: RpcLimits;
+  readonly calls: CallObserver;
+}
+
+type InterceptedCall = Parameters<ServerInterceptor>[1];
+
+interface CertifiedCaller extends Caller {
+  /** When the certificate expires. */
+  readonly notAfter: PosixSeconds;
+}
+
+export class Guard {
+  readonly #options: GuardOptions;
+  readonly #identities: IdentityLimits;
+  /** The caller of each call, by the metadata object that grpc-js passes from the interceptor to the handler. */
+  readonly #callers = new WeakMap<Metadata, Caller>();
+  /** Parsed certificates, by fingerprint and remote address: parsing costs more than a call. */
+  readonly #certificates = new Map<string, CertifiedCaller>();
+
+  constructor(options: GuardOptions) {
+    this.#options = options;
+    this.#identities = new IdentityLimits(options.limits, () => performance.now());
+  }
+
+  /** The authenticated caller of a call that passed. */
+  callerOf(call: { readonly metadata: Metadata }): Caller {
+    const caller = this.#callers.get(call.metadata);
+    if (!caller) throw new RpcError('INTERNAL', 'a call reached its handler without passing the guard');
+    return caller;
+  }
+
+  /** Checks again whether replicated state admits the caller, for long-lived streams. @throws RpcError if not */
+  requireAdmitted(call: { readonly metadata: Metadata }): void {
+    const refused = this.#refusalOf(this.callerOf(call), false);
+    if (refused) throw refused;
+  }
+
+  /** @throws RpcError RATE_LIMITED if the identity opens sessions too often */
+  requireSession(caller: Caller): void {
+    if (!this.#identities.mayOpenSession(caller.identity))
+      throw new RpcError('RATE_LIMITED', 'sessions are opened too often');
+  }
+
+  /** Records a refusal by authentication or authorisation; ignores all other errors. To be called once per refusal. */
+  reportDenial(error: RpcError, caller: Caller | null, identity: string): void {
+    const { status } = reasonInfo(error.reason);
+    if (status !== 'PERMISSION_DENIED' && status !== 'UNAUTHENTICATED') return;
+    this.#options.calls.onDenied(this.#options.listener, error.reason);
+    this.#options.doors.denied(caller, identity, error.reason);
+  }
+
+  readonly interceptor: ServerInterceptor = (method, call) => {
+    // Except for the appends of a laboratory, which come as fast as possible.
+    if (!method.path.startsWith('/taa.v1.LabService/')) limitReceived(call);
+    const started = performance.now();
+    const stream = method.requestStream || method.responseStream;
+    let status = 'CANCELLED';
+    let release: (() => void) | null = null;
+    let stopWaiting: (() => void) | null = null;
+    // Runs at the end of every call: grpc-js reports each as cancelled after its status was sent.
+    const finished = (): void => {
+      release?.();
+      release = null;
+      stopWaiting?.();
+      stopWaiting = null;
+      const seconds = (performance.now() - started) / 1_000;
+      this.#options.calls.onCall({
+        listener: this.#options.listener,
+        method: method.path,
+        status,
+        seconds,
+        stream,
+      });
+    };
+    /** Ends the stream with a status, and resets it if the client does not read that (./reset-stream.ts). */
+    const expired = (caller: CertifiedCaller): void => {
+      const error = expiryOf(caller);
+      this.reportDenial(error, caller, caller.identity);
+      const refusal = statusOf(error);
+      status = grpcStatus[refusal.code];
+      call.sendStatus(refusal);
+      const timer = setTimeout(() => breakStream(call), GRACE_MS);
+      stopWaiting = () => clearTimeout(timer);
+    };
+    return new ServerInterceptingCall(call, {
+      start: (next) => {
+        next({
+          onReceiveMetadata: (metadata, proceed) => {
+            try {
+              const caller = this.#admit(method.path, call);
+              release = stream ? this.#openStream(caller) : this.#openCall(caller);
+              this.#callers.set(metadata, caller);
+              // Not between nodes: expired certificates must not break up a running cluster.
+              if (stream && caller.role !== 'node')
+                stopWaiting = whenEnded(caller.notAfter, () => expired(caller));
+            } catch (caught) {
+              const refusal = statusOf(caught);
+              status = grpcStatus[refusal.code];
+              call.sendStatus(refusal);
+              return;
+            }
+            proceed(metadata);
+          },
+          onCancel: finished,
+        });
+      },
+      sendStatus: (sent, next) => {
+        status = grpcStatus[sent.code];
+        next(sent);
+      },
+    });
+  };
+
+  #admit(method: string, call: InterceptedCall): CertifiedCaller {
+    const { listener, clusterId } = this.#options;
+    const caller = this.#authenticate(call);
+    const refuse = (error: RpcError): RpcError => {
+      this.reportDenial(error, caller, caller.identity);
+      return error;
+    };
+    // Between nodes dates decide nothing: the peers listener admits only keys that it knows (./peers/member-certificates.ts).
+    const isPeer = listener === 'peers' && caller.role === 'node';
+    if (hasEnded(caller.notAfter) && !isPeer) throw refuse(expiryOf(caller));
+    if (!caller.identity.startsWith(`taa://${clusterId}/`)) {
+      throw refuse(new RpcError('WRONG_CLUSTER', `${caller.identity} is not of the cluster ${clusterId}`));
+    }
+    if (!mayCall(listener, method, caller.role as Role)) {
+      throw refuse(
+        new RpcError(
+          'ROLE_NOT_ALLOWED',
+          `the role ${caller.role} may not call ${method} on the ${listener} listener`,
+        ),
+      );
+    }
+    if (!this.#identities.mayCall(caller.identity)) throw new RpcError('RATE_LIMITED');
+    // Auditors only read; what they submit is judged by its signature.
+    const refused = this.#refusalOf(caller, !mayCall(listener, method, 'auditor'));
+    if (refused) throw refuse(refused);
+    if (listener === 'administration' && tellsOfOthers.has(method)) this.#options.doors.read(caller);
+    return caller;
+  }
+
+  #refusalOf(caller: Caller, acts: boolean): RpcError | null {
+    const refused = caller.role === 'node' ? null : this.#options.doors.admission(caller, acts);
+    return refused && errorOfRefusal(refused);
+  }
+
+  #authenticate(call: InterceptedCall): CertifiedCaller {
+    const context = call.getAuthContext();
+    const address = call.getPeer();
+    const name = `${context.sslPeerCertificate?.fingerprint256 ?? ''} ${address}`;
+    const known = this.#certificates.get(name);
+    if (known) return known;
+    try {
+      const { identity, uri, certificate } = callerOf(context);
+      const caller: CertifiedCaller = {
+        identity: uri,
+        role: identity.role,
+        name: identity.name,
+        spki: certificate.spki,
+        address,
+        notAfter: certificate.notAfter,
+      };
+      if (this.#certificates.size >= 8_192) this.#certificates.clear();
+      this.#certificates.set(name, caller);
+      return caller;
+    } catch (cause) {
+      const detail = cause instanceof Error ? cause.message : undefined;
+      const error = new RpcError('IDENTITY_NOT_ACCEPTED', detail, { cause });
+      this.reportDenial(error, null, context.sslPeerCertificate?.subjectaltname ?? address);
+      throw error;
+    }
+  }
+
+  #openStream(caller: Caller): () => void {
+    const release = this.#identities.openStream(caller.identity);
+    if (release) return release;
+    throw new RpcError('SESSION_LIMIT');
+  }
+
+  #openCall(caller: Caller): () => void {
+    const release = this.#identities.openCall(caller.identity);
+    if (release) return release;
+    throw new RpcError('RATE_LIMITED', 'too many calls of this identity wait for their answers');
+  }
+}
+
+const expiryOf = ({ identity, notAfter }: CertifiedCaller): RpcError =>
+  new RpcError('CERTIFICATE_EXPIRED', `the certificate of ${identity} ended at ${posixLabel(notAfter)}`);
+
+/** The error that the caller receives for a refusal by the node. */
+export function errorOfRefusal({ reason, detail, retryAfterMs }: Refusal): RpcError {
+  if (isErrorReason(reason))
+    return new RpcError(reason, detail === '' ? undefined : detail, { retryAfterMs: retryAfterMs ?? null });
+  return new RpcError('INTERNAL', `${reason}: ${detail}`);
+}

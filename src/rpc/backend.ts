@@ -1,0 +1,220 @@
+/**
+ * What the gRPC services need of a node; src/host provides it. The services themselves only authenticate,
+ * authorise, limit and convert.
+ */
+
+import type { Authority } from '../authority/api.js';
+import type { Audit, AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
+import type { SubscriberState } from '../authority/subscribers/subscribers.js';
+import type { ReportedStop } from '../node/recovery/reported-stops.js';
+import type { Letter } from '../node/sessions/notice-renderer.js';
+import type { Concern } from '../history/concerns/concern.js';
+import type { AuditQuestion } from '../history/past-audits.js';
+import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
+import type { TrendQuestion, TrendStep } from '../history/trend.js';
+import type { Spread } from '../node/catch-up/documents.js';
+import type { DocumentPiece } from '../node/environment.js';
+import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
+import type { People } from '../verify/members/people.js';
+import type { RecordedReport } from '../verify/report-receipt.js';
+import type { ClockReading } from '../time/types.js';
+import type { Complete } from '../wire/complete.js';
+import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
+import type { SubscriberDeliveries } from '../history/deliveries.js';
+import type { TestMailResponse__Output } from '../wire/gen/taa/v1/TestMailResponse.js';
+import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
+import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
+import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
+import type { Refusal, SessionResponse } from '../wire/messages.js';
+import type { DoubtSource } from './doubts.js';
+
+/** Who is calling, as proven by the TLS handshake. */
+export interface Caller {
+  /** taa://<cluster>/<role>/<name> */
+  readonly identity: string;
+  readonly role: string;
+  readonly name: string;
+  /** DER SubjectPublicKeyInfo of the certificate's key. */
+  readonly spki: Uint8Array;
+  /** Remote address and port, for records and limits. */
+  readonly address: string;
+}
+
+export interface SessionHost {
+  /**
+   * @param send writes one message at once; false means that the session is over, or ends because the client does not read
+   * @param end ends the stream: with an error, or with null regularly
+   */
+  open(
+    caller: Caller,
+    send: (message: SessionResponse) => boolean,
+    end: (reason: Refusal | null) => void,
+  ): SessionPeer;
+}
+
+/** A subscriber with its devices. */
+export interface SubscriberView extends SubscriberState {
+  readonly id: string;
+  readonly devices: readonly string[];
+}
+
+export interface LogDoor {
+  size(): number;
+  /**
+   * Resolves when this node has applied everything that had been committed on any node at the time of the call. Rejects with an RpcError:
+   * NO_QUORUM without a leader, OVERLOADED if too many such reads wait.
+   */
+  current(): Promise<void>;
+  /** The newest published checkpoint that covers at least `minSize` leaves; waits for one. Rejects when `signal` aborts. */
+  checkpoint(
+    minSize: number,
+    signal: AbortSignal,
+  ): Promise<{ note: Uint8Array; size: number; members: Uint8Array }>;
+  entries(start: number, count: number): Promise<readonly Uint8Array[]>;
+  inclusionProof(
+    leaf: number,
+    size: number,
+  ): Promise<{ leaf: Uint8Array; path: readonly Uint8Array[]; size: number }>;
+  consistencyProof(first: number, second: number): Promise<readonly Uint8Array[]>;
+  tile(level: number, index: number): Promise<Uint8Array>;
+  body(hash: Uint8Array): Promise<{ salt: Uint8Array; bytes: Uint8Array }>;
+  receipt(device: string, sequence: number): Promise<Uint8Array>;
+  /** The listener is called with the new size after leaves were appended. Returns a function that removes it. */
+  onAppend(listener: (size: number) => void): () => void;
+}
+
+/** What was recorded before, found without reading the log. All reject with CATCHING_UP while the node prepares for it. */
+export interface HistoryDoor {
+  /** @returns a ListAuditsResponse, encoded */
+  audits(question: AuditQuestion): Promise<Uint8Array>;
+  /** @param question its `end` is null for that of the log */
+  records(
+    question: Omit<RecordQuestion, 'end'> & { readonly end: number | null },
+  ): Promise<RecordAnswer & { readonly size: number }>;
+  trend(question: TrendQuestion): Promise<readonly TrendStep[]>;
+}
+
+export interface ConfirmedReport extends RecordedReport {
+  readonly leaf: number;
+  /** The hash under which its file is kept among the documents. */
+  readonly document: Uint8Array;
+  readonly confirmedBy: string;
+  readonly confirmedLeaf: number;
+}
+
+/** What the log holds for a subscriber, of any age. Both reject with CATCHING_UP while the node prepares for it. */
+export interface HoldingsDoor {
+  /** In the order in which they were made. */
+  reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
+  /** In the order in which they were recorded. */
+  concerns(subscriber: string): Promise<readonly Concern[]>;
+  /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */
+  bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
+  /** @param details hexadecimal hash of the subscriber's present details */
+  deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries>;
+}
+
+/** The answers of AdminService that the host composes: what has a value there has a field in proto/, and no other name. */
+export type StatusMessage = Complete<GetStatusResponse__Output>;
+export type MailTestResult = TestMailResponse__Output;
+export type ClockMessage = Complete<GetClockResponse__Output>;
+
+export interface ClientView {
+  readonly device: Device;
+  /** In force for this device: the cluster's with the device's own overrides. */
+  readonly policy: AuditPolicy;
+  readonly connected: boolean;
+  readonly lastAudit: Audit | null;
+  readonly lastResults?: LastResults;
+  readonly held?: boolean;
+  /** Undefined: it has not tried to connect to this node after a recovery. */
+  readonly reportedStop?: ReportedStop | undefined;
+}
+
+/** Of the few audits of a device that the cluster remembers. */
+export interface LastResults {
+  /** The newest that was certified, and the cluster time of its measurement. */
+  readonly certified: { readonly sequence: number; readonly at: bigint; readonly lease: bigint } | null;
+  /** A later one failed. */
+  readonly failed: boolean;
+}
+
+export interface AdminDoor {
+  status(): StatusMessage;
+  /** Resolves when applied on this node; rejects with an RpcError (refused with its reason, not leader, overloaded, unknown). */
+  submit(command: SignedCommandSubmission): Promise<{
+    leaf: number;
+    raftIndex: number;
+    /** The order that still needs signatures; null if it took effect. */
+    waiting: ReturnType<Authority['waitingAfter']>;
+  }>;
+  checkOrder: Authority['checkOrder'];
+  clients(device: string | null): readonly ClientView[];
+  policy(): ClusterPolicy;
+  people(): People;
+  waitingOrders(): ReturnType<Authority['waitingOrders']>;
+  subscribers(): readonly SubscriberView[];
+  /** Newest first. @param subscriber null: to anybody */
+  notices(subscriber: string | null, count: number): ReturnType<Authority['notices']>;
+  /** As this subscriber reads it; null: in English. Rejects with an RpcError NOT_FOUND. */
+  notice(leaf: number, subscriber: string | null): Promise<Letter>;
+  /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
+  testMail(to: string | null): Promise<MailTestResult>;
+  interruptions(): ReturnType<Authority['interruptions']>;
+  clock(): ClockMessage;
+  genesis(): Uint8Array;
+  /** Resolves with the leader afterwards; rejects NOT_LEADER here, or when nobody took over in time. Null: the best one. */
+  transferLeadership(to: string | null): Promise<string | null>;
+}
+
+/** The register and its documents. */
+export interface RegisterDoor {
+  /** By default all, with their texts. @param wish `start` is a number of an entry */
+  entries(wish?: {
+    readonly withoutTexts: boolean;
+    readonly start: number;
+    readonly count: number;
+  }): Promise<readonly Complete<RegisterEntry__Output>[]>;
+  documents(): Promise<readonly Complete<StoredDocument__Output>[]>;
+  /** Rejects NOT_FOUND, and ROLE_NOT_ALLOWED if its entry is not for this caller. */
+  read(hash: Uint8Array, at: number, caller: Caller): Promise<DocumentPiece>;
+  /** Rejects DOCUMENT_NOT_TAKEN with the reason. */
+  write(hash: Uint8Array, piece: DocumentPiece): Promise<Spread & { readonly have: number }>;
+}
+
+export interface LabDoor {
+  /** `done` once, when committed and applied here: leaf index of the first record, or the reason of refusal. */
+  append(
+    records: readonly Uint8Array[],
+    done: (result: { firstLeaf: number } | { refused: string }) => void,
+  ): void;
+}
+
+export interface NodeDoors {
+  readonly clockReading: () => ClockReading;
+  /** False while the node has no quorum, or if it does not measure: it serves time, but says that it cannot certify. */
+  readonly certified: () => boolean;
+  readonly sessions: SessionHost;
+  readonly log: LogDoor;
+  readonly history: HistoryDoor;
+  readonly holdings: HoldingsDoor;
+  readonly doubts: DoubtSource;
+  readonly admin: AdminDoor;
+  readonly register: RegisterDoor;
+  /** Null unless the genesis says that this cluster is a laboratory. */
+  readonly lab: LabDoor | null;
+  /**
+   * Why replicated state does not admit this caller; null if it does. Called at the start of every call, except those of nodes, so
+   * that a suspension takes effect as soon as it is committed. A client needs a registered key that is not suspended. A person who
+   * is registered needs the registered role and key, and must not be suspended.
+   * @param acts the call does more than read and submit signed orders
+   */
+  readonly admission: (caller: Caller, acts: boolean) => Refusal | null;
+  /**
+   * A call was refused with PERMISSION_DENIED or UNAUTHENTICATED, by the guard or by the node. To be recorded in the audit log, where
+   * floods are summarised. `caller` is null if the certificate contains no identity.
+   */
+  readonly denied: (caller: Caller | null, identity: string, reason: string) => void;
+  /** A person was admitted to a call that tells of others. To be recorded in the audit log, summarised. */
+  readonly read: (caller: Caller) => void;
+}

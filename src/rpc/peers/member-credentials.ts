@@ -1,0 +1,97 @@
+/**
+ * TLS credentials that can be renewed while the node runs, and that leave the last word about an unauthorised peer to
+ * ./member-certificates.ts.
+ *
+ * grpc-js (pinned to 1.14.7) gives a running server new credentials through `updateSecureContextOptions`. To let an expired member in, its
+ * TLS listener is reached through a private field. If that changes, expired members are refused as before, and
+ * test/rpc/expired-members.test.ts fails.
+ */
+
+import type { Socket } from 'node:net';
+import { createSecureContext, TLSSocket, type Server as TlsServer } from 'node:tls';
+import { ChannelCredentials, credentials, type Server } from '@grpc/grpc-js';
+import { identityCheck, secureContextOptions, Tls13ServerCredentials, type TlsMaterial } from '../../pki/tls.js';
+import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '../../verify/peer.js';
+
+/** Why a peer is refused that the TLS library did not authorise; null if it is accepted all the same. */
+export type Judge = (socket: TLSSocket) => Error | null;
+
+export class RenewableServerCredentials extends Tls13ServerCredentials {
+  /** New connections get the new certificate; those that are open keep theirs. */
+  renew(material: TlsMaterial): void {
+    this.updateSecureContextOptions(secureContextOptions(material));
+  }
+}
+
+/** To be called once the server is bound. Until then, and if the private fields have changed, the TLS library alone decides. */
+export function judgeCallers(server: Server, judge: Judge): void {
+  const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<TlsServer, unknown> };
+  for (const listener of http2Servers?.keys() ?? []) {
+    const accepting = listener.listeners('secureConnection');
+    listener.removeAllListeners('secureConnection');
+    listener.on('secureConnection', (socket) => {
+      if (!socket.authorized && judge(socket) !== null) {
+        socket.destroy();
+        return;
+      }
+      // grpc-js shows the guard no certificate of a connection without this mark.
+      socket.authorized = true;
+      for (const accept of accepting) Reflect.apply(accept, listener, [socket]);
+    });
+    // Read at each connection. Only now that there is somebody else who refuses.
+    Object.assign(listener, { rejectUnauthorized: false });
+  }
+}
+
+type SecureConnector = ReturnType<ChannelCredentials['_createSecureConnector']>;
+type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
+
+/** Towards another node. */
+export class MemberChannelCredentials extends ChannelCredentials {
+  readonly #inner: ChannelCredentials;
+  readonly #expected: ExpectedPeer;
+  readonly #judge: Judge;
+
+  constructor(material: TlsMaterial, expected: ExpectedPeer, judge: Judge) {
+    super();
+    this.#expected = expected;
+    this.#judge = judge;
+    this.#inner = credentials.createFromSecureContext(createSecureContext(secureContextOptions(material)), {
+      // `connect` refuses in its place.
+      rejectUnauthorized: false,
+      checkServerIdentity: identityCheck(expected),
+    });
+  }
+
+  override _isSecure(): boolean {
+    return true;
+  }
+
+  override _equals(other: ChannelCredentials): boolean {
+    return this === other;
+  }
+
+  override _createSecureConnector(...args: ConnectorArguments): SecureConnector {
+    const inner = this.#inner._createSecureConnector(...args);
+    return {
+      waitForReady: () => inner.waitForReady(),
+      connect: async (socket) => {
+        const connection = await inner.connect(socket);
+        const refusal = this.#refusal(connection.socket);
+        if (refusal === null) return connection;
+        connection.socket.destroy();
+        throw refusal;
+      },
+      getCallCredentials: () => inner.getCallCredentials(),
+      destroy: () => inner.destroy(),
+    };
+  }
+
+  /** `authorized` includes the identity, which must be the expected one for an expired certificate too. */
+  #refusal(socket: Socket): Error | null {
+    if (!(socket instanceof TLSSocket)) return new PeerRefusedError('the connection is not encrypted');
+    if (socket.authorized) return null;
+    const { raw } = socket.getPeerCertificate();
+    return serverRefusal(raw, this.#expected) ?? this.#judge(socket);
+  }
+}

@@ -1,0 +1,352 @@
+/**
+ * PeerNetwork over gRPC. The receiver dials: each node subscribes to every peer, once per lane, and a message to a peer is
+ * written to the stream that the peer has opened. So data flows from server to client, the only direction in which grpc-js can
+ * set the flow-control window. Each lane has its own TCP connection, so that a vote never waits behind an append.
+ *
+ * A new subscription replaces an older one of the same peer and lane, whose connection must be dead.
+ */
+
+import { Metadata } from '@grpc/grpc-js';
+import type { TLSSocket } from 'node:tls';
+import { channelOptions, type TlsMaterial } from '../../pki/tls.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { PosixSeconds } from '../../base/calendar.js';
+import { parseHostPort } from '../../wire/host-port.js';
+import { MalformedMessage } from '../../wire/malformed.js';
+import type { SubscribeRequest__Output } from '../../wire/gen/taa/v1/SubscribeRequest.js';
+import { encodePeerMessage } from '../../wire/peer-message.js';
+import { ADMINISTRATION_KEY, canBeAnnounced } from './announced-address.js';
+import type { Caller } from '../backend.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { inMemory, MemberCertificates, type KnownCertificates } from './member-certificates.js';
+import { MemberChannelCredentials } from './member-credentials.js';
+import { PeerAdmission, type PeerRefusal } from './admission.js';
+import { PeerLink, type PeerLaneStatistics, type SubscribeCall } from './link.js';
+import { PeerLocation } from './location.js';
+import {
+  defaultTiming,
+  INCARNATION_KEY,
+  PeerSubscription,
+  type PeerAddress,
+  type SubscriptionTiming,
+} from './subscription.js';
+import type {
+  PeerDirectory,
+  PeerLane,
+  PeerMember,
+  PeerMessageKind,
+  PeerNetwork,
+} from '../../node/peer-network.js';
+
+export type { PeerAddress, PeerLaneStatistics, SubscribeCall, SubscriptionTiming };
+
+export interface PeerNetworkOptions {
+  /** Name of this node. */
+  readonly node: string;
+  readonly clusterId: string;
+  /** SHA-256 of the genesis document: nodes with another genesis are refused. */
+  readonly genesisHash: Uint8Array;
+  /** Random id of this node's data directory; 16 bytes. */
+  readonly incarnation: Uint8Array;
+  /** The other nodes in this node's configuration. */
+  readonly peers: readonly PeerAddress[];
+  readonly tls: TlsMaterial;
+  /** host:port of this node's administration listener, which the peers pass on to people who ask. */
+  readonly administration?: string;
+  /** Default: forgotten with this process. */
+  readonly knownCertificates?: KnownCertificates;
+  readonly timing?: SubscriptionTiming;
+  readonly onEvent?: (event: PeerEvent) => void;
+}
+
+export type PeerEvent =
+  /** This node now receives from the peer. */
+  | { readonly kind: 'opened'; readonly peer: string; readonly lane: PeerLane }
+  | {
+      readonly kind: 'lost';
+      readonly peer: string;
+      readonly lane: PeerLane;
+      readonly wasOpen: boolean;
+      readonly error: RpcError;
+    }
+  /** The peer now receives from this node. `expired`: when its certificate ended, if it did; POSIX seconds. */
+  | {
+      readonly kind: 'subscribed';
+      readonly peer: string;
+      readonly lane: PeerLane;
+      readonly expired: PosixSeconds | null;
+    };
+
+/** The network, and what the server of the peers listener needs of it. */
+export interface PeerTransport extends PeerNetwork {
+  /** Takes over the stream of an authenticated caller. @throws RpcError when it is not a peer of this cluster */
+  accept(call: SubscribeCall, caller: Caller): void;
+  /** Why a caller is refused that the TLS library did not authorise; null for a member whose certificate only ran out. */
+  refusalOf(caller: TLSSocket): Error | null;
+  /** New connections show the new certificate. Open ones stay, except the bulk lane, by which the peers learn it at once. */
+  renew(tls: TlsMaterial): void;
+  /** Starts to dial. The handlers must be set before. */
+  start(): void;
+  /** Ends all streams, and stops dialling. */
+  close(): void;
+  statistics(): readonly PeerLaneStatistics[];
+  /** host:port at which people reach a peer, as it said last; null if it has not since this process began. */
+  administrationOf(peer: string): string | null;
+}
+
+const lanes: readonly PeerLane[] = ['control', 'append', 'bulk'];
+
+export function createPeerNetwork(options: PeerNetworkOptions): PeerTransport {
+  return new GrpcPeerNetwork(options);
+}
+
+class GrpcPeerNetwork implements PeerTransport {
+  readonly #options: PeerNetworkOptions;
+  readonly #links = new Map<string, PeerLink>();
+  readonly #admission: PeerAdmission;
+  readonly #certificates: MemberCertificates;
+  #tls: TlsMaterial;
+  /** By host and port. */
+  readonly #locations = new Map<string, PeerLocation>();
+  readonly #administration = new Map<string, string | null>();
+  #deliver: (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void = () => undefined;
+  #peerLost: (peer: string) => void = () => undefined;
+  #refused: (peer: string, reason: string) => void = () => undefined;
+  /** The last encoded message: a leader sends the same bytes to every follower. */
+  #encoded: { readonly kind: PeerMessageKind; readonly bytes: Uint8Array; readonly message: Buffer } | null =
+    null;
+  #started = false;
+  #closed = false;
+
+  constructor(options: PeerNetworkOptions) {
+    this.#options = options;
+    this.#admission = new PeerAdmission(options.peers.map(({ node }) => node));
+    this.#tls = options.tls;
+    this.#certificates = new MemberCertificates({
+      clusterId: options.clusterId,
+      trustAnchors: options.tls.trustAnchors,
+      registeredKey: (member) => this.#admission.member(member)?.tlsKey ?? null,
+      known: options.knownCertificates ?? inMemory(),
+    });
+    this.#connect();
+  }
+
+  send(to: string, lane: PeerLane, kind: PeerMessageKind, bytes: Uint8Array): boolean {
+    const link = this.#links.get(linkName(to, lane));
+    if (!link) return false;
+    return link.send(() => this.#encode(kind, bytes), bytes.length);
+  }
+
+  onMessage(handler: (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void): void {
+    this.#deliver = handler;
+  }
+
+  onPeerLost(handler: (peer: string) => void): void {
+    this.#peerLost = handler;
+  }
+
+  onRefused(handler: (peer: string, reason: string) => void): void {
+    this.#refused = handler;
+  }
+
+  onHistory(handler: (from: string, history: Uint8Array) => void): void {
+    this.#admission.onHistory(handler);
+  }
+
+  incarnationOf(peer: string): Uint8Array | null {
+    // On this lane a dead connection is detected first, and replaced first if the peer returns with another data directory.
+    return this.#links.get(linkName(peer, 'control'))?.incarnation ?? null;
+  }
+
+  setDirectory(directory: PeerDirectory): void {
+    if (this.#closed) return;
+    const admission = this.#admission;
+    const before = new Map([...admission.known].map((node) => [node, admission.member(node)]));
+    admission.setDirectory(directory);
+    for (const [name, link] of this.#links) {
+      const isKnown = admission.known.has(link.peer);
+      if (isKnown && isSameMember(before.get(link.peer), admission.member(link.peer))) continue;
+      this.#links.delete(name);
+      link.subscription?.close();
+      const reason = admission.isFormer(link.peer) ? 'NODE_REMOVED' : 'NOT_A_MEMBER';
+      link.end(new RpcError(isKnown ? 'CANCELLED' : reason));
+    }
+    this.#connect();
+  }
+
+  #connect(): void {
+    for (const node of this.#admission.known) for (const lane of lanes) this.#linkTo(node, lane);
+  }
+
+  #linkTo(peer: string, lane: PeerLane): PeerLink {
+    const known = this.#links.get(linkName(peer, lane));
+    if (known !== undefined) return known;
+    const link = this.#link(peer, lane);
+    this.#links.set(linkName(peer, lane), link);
+    if (this.#started) link.subscription?.start();
+    return link;
+  }
+
+  accept(call: SubscribeCall, caller: Caller): void {
+    const { request } = call;
+    const { clusterId, genesisHash } = this.#options;
+    if (request.cluster !== clusterId || !request.genesisHash.equals(genesisHash)) {
+      throw new RpcError('WRONG_CLUSTER', `node ${caller.name} has another genesis`);
+    }
+    const lane = laneOf(request);
+    const incarnation = new Uint8Array(request.incarnation);
+    if (this.#closed) throw new RpcError('SHUTTING_DOWN');
+    const { name, spki: tlsKey } = caller;
+    const history = new Uint8Array(request.members);
+    const refusal = this.#admission.admit({ name, tlsKey, incarnation, history });
+    if (refusal !== null) {
+      if (lane === 'control') this.#explain(call);
+      throw new RpcError(refusal, refusalDetails[refusal](name));
+    }
+    const { raw } = call.getAuthContext().sslPeerCertificate ?? {};
+    const expired =
+      raw === undefined ? null : this.#certificates.met(name, new Uint8Array(raw), Date.now() / 1000);
+    const link = this.#linkTo(name, lane);
+    link.end(new RpcError('CANCELLED', 'a newer subscription took its place'));
+    link.sendOn(call, incarnation);
+    const metadata = new Metadata();
+    metadata.set(INCARNATION_KEY, Buffer.from(this.#options.incarnation));
+    const { administration = '' } = this.#options;
+    if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
+    call.sendMetadata(metadata);
+    link.subscription?.hurry();
+    this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
+  }
+
+  refusalOf(caller: TLSSocket): Error | null {
+    return this.#certificates.refusal(caller, 'client');
+  }
+
+  renew(tls: TlsMaterial): void {
+    this.#tls = tls;
+    for (const { lane, subscription } of this.#links.values()) if (lane === 'bulk') subscription?.redial();
+  }
+
+  /** Sends the history of the members, from which the refused node can verify why it is refused. */
+  #explain(call: SubscribeCall): void {
+    const { history } = this.#admission;
+    if (history.length > 0) call.write(encodePeerMessage({ kind: 'members', bytes: history }));
+  }
+
+  start(): void {
+    if (this.#closed) return;
+    this.#started = true;
+    for (const link of this.#links.values()) link.subscription?.start();
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const link of this.#links.values()) {
+      link.subscription?.close();
+      link.end(new RpcError('SHUTTING_DOWN'));
+    }
+  }
+
+  statistics(): readonly PeerLaneStatistics[] {
+    return [...this.#links.values()].map(({ statistics }) => statistics);
+  }
+
+  administrationOf(peer: string): string | null {
+    return this.#administration.get(peer) ?? null;
+  }
+
+  #link(peer: string, lane: PeerLane): PeerLink {
+    const address = this.#addressOf(peer);
+    const subscribe = (received: (bytes: Uint8Array) => void) =>
+      this.#subscription(address as PeerAddress, lane, received);
+    return new PeerLink(peer, lane, address === null ? null : subscribe);
+  }
+
+  /** This node's own configuration takes precedence over the address in the order, which cannot be changed any more. */
+  #addressOf(peer: string): PeerAddress | null {
+    const configured = this.#options.peers.find(({ node }) => node === peer);
+    if (configured !== undefined) return configured;
+    const ordered = parseHostPort(this.#admission.member(peer)?.address ?? '');
+    return ordered === null ? null : { node: peer, ...ordered };
+  }
+
+  #locationOf({ host, port }: PeerAddress): PeerLocation {
+    const name = `${host} ${port}`;
+    const location = this.#locations.get(name) ?? new PeerLocation({ host, port });
+    this.#locations.set(name, location);
+    return location;
+  }
+
+  #subscription(peer: PeerAddress, lane: PeerLane, received: (bytes: Uint8Array) => void): PeerSubscription {
+    const { clusterId, genesisHash, incarnation, timing, onEvent } = this.#options;
+    const identity = { clusterId, role: 'node', name: peer.node } as const;
+    const tlsKey = this.#admission.member(peer.node)?.tlsKey ?? null;
+    const expected = { ...identity, ...(tlsKey === null ? {} : { spki: tlsKey }) };
+    const judge = (server: TLSSocket): Error | null => this.#certificates.refusal(server, 'server');
+    return new PeerSubscription({
+      peer,
+      location: this.#locationOf(peer),
+      lane,
+      request: { cluster: clusterId, genesisHash, incarnation },
+      credentials: () => new MemberChannelCredentials(this.#tls, expected, judge),
+      channel: channelOptions(identity),
+      timing: timing ?? defaultTiming,
+      jitter: Math.random,
+      history: () => this.#admission.history,
+      isExpected: (theirs) => this.#admission.isExpected(peer.node, theirs),
+      onHistory: (history) => this.#admission.learn(peer.node, history),
+      onMessage: (kind, bytes) => {
+        received(bytes);
+        this.#deliver(peer.node, kind, bytes);
+      },
+      onOpen: (administration) => {
+        this.#administration.set(peer.node, administration);
+        onEvent?.({ kind: 'opened', peer: peer.node, lane });
+      },
+      onLost: (error, wasOpen) => {
+        onEvent?.({ kind: 'lost', peer: peer.node, lane, wasOpen, error });
+        if (lane === 'control' && wasOpen) this.#peerLost(peer.node);
+        if (refusals.has(error.reason)) this.#refused(peer.node, error.reason);
+      },
+    });
+  }
+
+  #encode(kind: PeerMessageKind, bytes: Uint8Array): Buffer {
+    if (this.#encoded?.bytes === bytes && this.#encoded.kind === kind) return this.#encoded.message;
+    const message = encodePeerMessage({ kind, bytes });
+    this.#encoded = { kind, bytes, message };
+    return message;
+  }
+}
+
+const refusalDetails: Readonly<Record<PeerRefusal, (name: string) => string>> = {
+  NODE_REMOVED: (name) => `${name} was removed from the cluster`,
+  NOT_A_MEMBER: (name) => `${name} is not a member of the cluster`,
+  CREDENTIAL_NOT_REGISTERED: (name) => `this is not the TLS key that is registered for ${name}`,
+  DIRECTORY_UNKNOWN: (name) => `the cluster knows ${name} with another data directory`,
+};
+
+/** Errors with which a peer refuses this node itself; all others concern the connection. */
+const refusals: ReadonlySet<string> = new Set(['NODE_REMOVED', 'NOT_A_MEMBER', 'DIRECTORY_UNKNOWN']);
+
+/** Whether existing links can be kept. Everything else about a member only matters for new connections. */
+function isSameMember(before: PeerMember | undefined, now: PeerMember | undefined): boolean {
+  const keys = [before?.tlsKey ?? null, now?.tlsKey ?? null] as const;
+  const sameKey = keys[0] === null || keys[1] === null ? keys[0] === keys[1] : equalBytes(keys[0], keys[1]);
+  return sameKey && (before?.address ?? '') === (now?.address ?? '');
+}
+
+const linkName = (peer: string, lane: PeerLane): string => `${peer}/${lane}`;
+
+function laneOf(request: SubscribeRequest__Output): PeerLane {
+  switch (request.lane) {
+    case 'LANE_CONTROL':
+      return 'control';
+    case 'LANE_APPEND':
+      return 'append';
+    case 'LANE_BULK':
+      return 'bulk';
+    default:
+      throw new MalformedMessage('lane', `${request.lane} is not a lane`);
+  }
+}

@@ -1,0 +1,360 @@
+/** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
+
+import type { MethodDefinition } from '@grpc/proto-loader';
+import type { FindEntriesRequest__Output } from '../../wire/gen/taa/v1/FindEntriesRequest.js';
+import type { ListAuditsRequest } from '../../wire/gen/taa/v1/ListAuditsRequest.js';
+import type { ListAuditsRequest__Output } from '../../wire/gen/taa/v1/ListAuditsRequest.js';
+import type { ListAuditsResponse__Output } from '../../wire/gen/taa/v1/ListAuditsResponse.js';
+import type { LogServiceDefinition } from '../../wire/gen/taa/v1/LogService.js';
+import { MalformedMessage } from '../../wire/malformed.js';
+import { maxBodyOf } from '../../authority/file-rules.js';
+import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
+import type { Interruption } from '../../authority/subscribers/interruptions.js';
+import type { WaitingView } from '../../authority/api.js';
+import type { Approval, ClusterPolicy } from '../../authority/model.js';
+import { noticeTime } from '../../authority/subscribers/outbox.js';
+import { taiNs } from '../../time/types.js';
+import { auditPolicyToProto, verdicts } from '../../wire/common-mapping.js';
+import { bytesOf, countOf, instantOf, textOf } from '../../wire/fields.js';
+import type { AdminServiceDefinition } from '../../wire/gen/taa/v1/AdminService.js';
+import type { Client } from '../../wire/gen/taa/v1/Client.js';
+import type { GetPolicyResponse } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
+import type { WaitingOrder } from '../../wire/gen/taa/v1/WaitingOrder.js';
+import type { ClientView, NodeDoors, SubscriberView } from '../backend.js';
+import { contactFault } from '../../authority/subscribers/details.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { entryPage } from './entry-page.js';
+import type { Guard } from '../authorize.js';
+import { unary } from '../handlers.js';
+import { deliveriesTo } from './deliveries.js';
+import { trendAsked } from './trend.js';
+
+/** Bounds of a signed command. Unit: bytes, or characters for texts. */
+const commandLimits = {
+  statement: 65_536,
+  signer: 128,
+  algorithm: 32,
+  signature: 1_024,
+} as const;
+
+/** The largest part of a document that is taken at once. Unit: bytes. */
+const MAX_PIECE = 1 << 20;
+
+export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register' | 'holdings'>, guard: Guard) {
+  const { admin, register } = doors;
+  return unary<AdminServiceDefinition>(guard, {
+    GetStatus: () => admin.status(),
+
+    SubmitCommand: async (request) => {
+      const { leaf, raftIndex, waiting } = await admin.submit({
+        statement: bytesOf('statement', request.statement, 1, commandLimits.statement),
+        signer: textOf('signer', request.signer, commandLimits.signer),
+        algorithm: textOf('algorithm', request.algorithm, commandLimits.algorithm),
+        signature: bytesOf('signature', request.signature, 1, commandLimits.signature),
+        body: bytesOf('body', request.body, 0, maxBodyOf(admin.status().stateMachineVersion)),
+        bodySalt: bytesOf('body_salt', request.bodySalt, 0, 16),
+      });
+      return {
+        leafIndex: leaf,
+        raftIndex,
+        ...(waiting === null ? {} : { waiting: waitingToProto(waiting) }),
+      };
+    },
+
+    CheckOrder: (request, caller) => {
+      const { stateMachineVersion, clusterTimeTaiNs, logSize } = admin.status();
+      const { refusal, needsApproval } = admin.checkOrder({
+        statement: bytesOf('statement', request.statement, 1, commandLimits.statement),
+        body: bytesOf('body', request.body, 0, maxBodyOf(stateMachineVersion)),
+        signer: caller.name,
+        time: taiNs(BigInt(clusterTimeTaiNs)),
+        logSize: Number(logSize),
+      });
+      return { refusal: refusal?.reason ?? '', detail: refusal?.detail ?? '', needsApproval };
+    },
+
+    ListClients: (request) => {
+      const device = textOf('device', request.device, 128);
+      const views = admin.clients(device === '' ? null : device);
+      if (device !== '' && views.length === 0)
+        throw new RpcError('NOT_FOUND', `there is no device ${device}`);
+      return { clients: views.map(clientToProto) };
+    },
+
+    GetPolicy: () => policyToProto(admin.policy()),
+
+    ListPeople: () => ({
+      people: admin.people().map(({ name, role, subscriber, spki, suspended, unconfirmed, formerKeys }) => ({
+        name,
+        role,
+        subscriber: subscriber ?? '',
+        spki,
+        suspended,
+        formerKeys: formerKeys.length,
+        unconfirmed: unconfirmed === true,
+      })),
+    }),
+
+    ListWaitingOrders: () => ({
+      orders: admin.waitingOrders().map(waitingToProto),
+    }),
+
+    ListSubscribers: () => ({ subscribers: admin.subscribers().map(subscriberToProto) }),
+
+    ListNotices: async (request) => {
+      const subscriber = textOf('subscriber', request.subscriber, 64);
+      const count = Math.min(1_000, Math.max(1, request.count));
+      return {
+        notices: admin.notices(subscriber === '' ? null : subscriber, count).map((each) => ({
+          notice: each.leaf,
+          subscribers: [...(each.subscribers ?? [])],
+          timeTaiNs: String(noticeTime(each)),
+        })),
+        ...(request.withDeliveries && subscriber !== '' && (await deliveriesTo(doors, subscriber))),
+      };
+    },
+
+    GetNotice: async (request) => {
+      const subscriber = textOf('subscriber', request.subscriber, 64);
+      const notice = countOf('notice', request.notice, 0);
+      const { topic, subject, text, values } = await admin.notice(
+        notice,
+        subscriber === '' ? null : subscriber,
+      );
+      return { topic, subject, text, values };
+    },
+
+    TestMail: (request) => {
+      const address = textOf('to', request.to, 256);
+      const fault = address === '' ? null : contactFault({ way: 'email', address }, false);
+      if (fault !== null) throw new RpcError('MALFORMED_MESSAGE', `to ${fault}`);
+      return admin.testMail(address === '' ? null : address);
+    },
+
+    ListInterruptions: () => ({ interruptions: admin.interruptions().map(interruptionToProto) }),
+
+    GetClock: () => admin.clock(),
+
+    TransferLeadership: async (request) => {
+      const node = textOf('node', request.node, 64);
+      return { leader: (await admin.transferLeadership(node === '' ? null : node)) ?? '' };
+    },
+
+    ListEntries: (request) => entryPage(register, request),
+
+    ListDocuments: async () => ({ documents: [...(await register.documents())] }),
+
+    GetDocument: async (request, caller) => {
+      const hash = bytesOf('hash', request.hash, 32, 32);
+      const { salt, size, bytes } = await register.read(hash, countOf('at', request.at), caller);
+      return { salt, size, data: bytes };
+    },
+
+    PutDocument: async (request) => {
+      const { have, holders, needed } = await register.write(bytesOf('hash', request.hash, 32, 32), {
+        salt: bytesOf('salt', request.salt, 16, 16),
+        size: countOf('size', request.size, 1),
+        at: countOf('at', request.at),
+        bytes: bytesOf('data', request.data, 0, MAX_PIECE),
+      });
+      return { have, holders: [...holders], needed };
+    },
+
+    GetGenesis: () => ({
+      genesis: admin.genesis(),
+    }),
+  });
+}
+
+export const subscriberToProto = ({ id, details, contacts, acknowledged, devices }: SubscriberView) => ({
+  subscriber: id,
+  details: details ?? new Uint8Array(0),
+  settledBefore: [...contacts],
+  acknowledgedBefore: acknowledged,
+  devices: [...devices],
+});
+
+const waitingToProto = ({ leaf, approvedBy, approvers, until, ...order }: WaitingView): WaitingOrder => ({
+  ...order,
+  leafIndex: leaf,
+  approvedBy: [...approvedBy],
+  untilTaiNs: until.toString(),
+  approvers: [...approvers],
+});
+
+const interruptionToProto = ({ leaf, scope, from, until, ...rest }: Interruption) => ({
+  leafIndex: leaf,
+  scope: scope.of,
+  name: scope.name,
+  fromTaiNs: from.toString(),
+  untilTaiNs: (until ?? 0n).toString(),
+  final: rest.isFinal,
+  inForce: rest.hasBegun,
+  reason: rest.reason,
+});
+
+const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
+  version: policy.version,
+  audit: auditPolicyToProto(policy.audit),
+  taaAlarmNs: policy.taaAlarm.toString(),
+  taaStopNs: policy.taaStop.toString(),
+  suspensionNoticeNs: noticePeriods(policy).suspension.toString(),
+  terminationNoticeNs: noticePeriods(policy).termination.toString(),
+  confirmBy: policy.confirmBy,
+  policyOid: policy.policyOid,
+  sourceOid: policy.sourceOid,
+  sourceName: policy.sourceName,
+  approvals: Object.entries(policy.approvals ?? {}).map(
+    ([orders, { signatures, roles }]: [string, Approval]) => ({
+      orders,
+      signatures,
+      roles: [...roles],
+    }),
+  ),
+  reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
+  drillDays: Object.entries(policy.drillDays ?? {}).map(([drill, days]) => ({ drill, days })),
+});
+
+export function clientToProto(view: ClientView): Client {
+  const { device, connected, lastAudit, lastResults, policy, held = false, reportedStop } = view;
+  const certified = lastResults?.certified;
+  return {
+    device: device.id,
+    subscriber: device.subscriber,
+    identity: device.identity,
+    policy: auditPolicyToProto(policy),
+    stopped: device.stop !== null,
+    stopReason: device.stop?.reason ?? '',
+    stopOrder: device.stop?.leaf ?? 0,
+    stopAcknowledged: device.stop?.acknowledgedLeaf !== null && device.stop !== null,
+    lastSequence: device.lastSequence,
+    connected,
+    keys: device.credentials.map(({ spki, suspended, compromised }) => ({
+      spki,
+      suspended,
+      compromised: compromised === true,
+    })),
+    units: device.standing?.units ?? new Uint8Array(0),
+    ownPolicy: Object.keys(device.policy),
+    failed: lastResults?.failed ?? false,
+    held,
+    ...(reportedStop && {
+      reportedStop: {
+        supported: reportedStop.isSupported,
+        lost: reportedStop.lost !== null,
+        ...reportedStop.lost,
+      },
+    }),
+    ...(certified && {
+      certifiedSequence: certified.sequence,
+      certifiedTaiNs: String(certified.at),
+      leaseEndTaiNs: String(certified.at + certified.lease),
+    }),
+    ...(lastAudit === null
+      ? {}
+      : {
+          lastAuditTaiNs: String(lastAudit.deadline - lastAudit.policy.voidAfter),
+          lastVerdict: verdicts.proto(lastAudit.judgement.verdict),
+          lastLowNs: lastAudit.judgement.low.toString(),
+          lastHighNs: lastAudit.judgement.high.toString(),
+        }),
+  };
+}
+
+// ---- finding what is in the log, instead of reading it from one place on --------------------------------------------
+
+/** Of some 100 bytes each: a page fits into one message. */
+const MAX_AUDITS = 20_000;
+/** Each may stand in a bundle of its own, which has to be read and verified. */
+const MAX_ENTRIES = 256;
+const MAX_ENTRIES_BYTES = 3 * 1024 * 1024;
+
+/** The end of time in 64 bits. */
+const NEVER = (1n << 63n) - 1n;
+
+interface Methods {
+  /** The answer is encoded already. */
+  readonly ListAudits: MethodDefinition<
+    ListAuditsRequest,
+    Buffer,
+    ListAuditsRequest__Output,
+    ListAuditsResponse__Output
+  >;
+  readonly FindEntries: LogServiceDefinition['FindEntries'];
+  readonly GetTrend: LogServiceDefinition['GetTrend'];
+}
+
+export const historyHandlers = (doors: Pick<NodeDoors, 'log' | 'history'>, guard: Guard) =>
+  unary<Methods>(guard, {
+    ListAudits: (request) => auditsAsked(doors.history, request),
+    FindEntries: (request) => entriesAsked(doors, request),
+    GetTrend: (request) => trendAsked(doors.history, request),
+  });
+
+export async function auditsAsked(
+  history: NodeDoors['history'],
+  request: ListAuditsRequest__Output,
+): Promise<Buffer> {
+  const to = instantOf('to_tai_ns', request.toTaiNs);
+  const answer = await history.audits({
+    device: textOf('device', request.device, 128),
+    period: {
+      from: instantOf('from_tai_ns', request.fromTaiNs),
+      to: to === 0n ? NEVER : taiNs(to - 1n),
+    },
+    from: countOf('start', request.start),
+    failed: request.failed,
+    limit: pageOf(request.count, MAX_AUDITS),
+  });
+  return Buffer.from(answer.buffer, answer.byteOffset, answer.byteLength);
+}
+
+export async function entriesAsked(
+  { log, history }: Pick<NodeDoors, 'log' | 'history'>,
+  request: FindEntriesRequest__Output,
+) {
+  const limit = pageOf(request.count, MAX_ENTRIES);
+  const wanted = (name: 'type' | 'node' | 'device' | 'person'): string | undefined =>
+    textOf(name, request[name], 64) || undefined;
+  const filter = {
+    type: wanted('type'),
+    node: wanted('node'),
+    device: wanted('device'),
+    person: wanted('person'),
+  };
+  const end = countOf('end', request.end) || null;
+  const start = countOf('start', request.start);
+  const { leaves, next, size } = await history.records({
+    filter,
+    start,
+    end,
+    limit,
+    newest: request.newest,
+  });
+  const entries = await entriesAt(log, request.newest ? [...leaves].reverse() : leaves);
+  const cut = leaves[request.newest ? leaves.length - entries.length : entries.length];
+  const rest = entries.length < leaves.length ? cut : next;
+  return {
+    entries: request.newest ? entries.reverse() : entries,
+    next: rest ?? 0,
+    size,
+  };
+}
+
+function pageOf(count: number, most: number): number {
+  if (count >= 1 && count <= most) return count;
+  throw new MalformedMessage('count', `it is 1–${most}, not ${count}`);
+}
+
+/** As many as fit into one answer, at least one. One after the other: what waits for this thread gets its turn in between. */
+async function entriesAt(log: NodeDoors['log'], leaves: readonly number[]) {
+  const entries: { readonly index: number; readonly leaf: Uint8Array }[] = [];
+  let bytes = 0;
+  for (const index of leaves) {
+    const [leaf = new Uint8Array(0)] = await log.entries(index, 1);
+    bytes += leaf.length;
+    if (bytes > MAX_ENTRIES_BYTES && entries.length > 0) break;
+    entries.push({ index, leaf });
+  }
+  return entries;
+}

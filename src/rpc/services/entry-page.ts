@@ -1,0 +1,29 @@
+/** As many entries of the register as one answer holds: with long notes, all of them are far more than a client takes. */
+
+import { countOf } from '../../wire/fields.js';
+import type { ListEntriesRequest__Output } from '../../wire/gen/taa/v1/ListEntriesRequest.js';
+import type { RegisterDoor } from '../backend.js';
+
+/** Characters, of which each takes three bytes at most: a client takes 16 MiB. */
+const ROOM = 4_000_000;
+/** What an entry or a document takes beside its texts, as characters. */
+const [PER_ENTRY, PER_DOCUMENT] = [100, 16];
+
+type Listed = Awaited<ReturnType<RegisterDoor['entries']>>[number];
+
+const lengthOf = ({ title, people, note, sites, subscribers, documents }: Listed): number =>
+  [title, people, note, ...sites, ...subscribers, ...documents.map(({ name }) => name)].reduce(
+    (sum, text) => sum + text.length,
+    PER_ENTRY + PER_DOCUMENT * documents.length,
+  );
+
+export async function entryPage(
+  register: Pick<RegisterDoor, 'entries'>,
+  { withoutTexts, start, count }: ListEntriesRequest__Output,
+): Promise<{ readonly entries: Listed[]; readonly next: string }> {
+  const wish = { withoutTexts, start: countOf('start', start), count: count === 0 ? Infinity : count };
+  const wanted = await register.entries(wish);
+  let taken = 0;
+  const beyond = wanted.findIndex((entry) => (taken += lengthOf(entry)) > ROOM);
+  return { entries: wanted.slice(0, beyond < 0 ? undefined : beyond), next: wanted[beyond]?.number ?? '0' };
+}

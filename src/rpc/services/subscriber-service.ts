@@ -1,0 +1,202 @@
+/**
+ * taa.v1.SubscriberService: what the people of a subscriber see. Answers name each field that they pass on, so that what is added for
+ * operators does not reach subscribers by itself.
+ */
+
+import { noticeTime } from '../../authority/subscribers/outbox.js';
+import { EVERYBODY } from '../../register/entry.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import type { Concern } from '../../history/concerns/concern.js';
+import { NS_PER_S } from '../../time/types.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { bytesOf, countOf, textOf } from '../../wire/fields.js';
+import type { Concern as ConcernMessage } from '../../wire/gen/taa/v1/Concern.js';
+import type { GetClockResponse } from '../../wire/gen/taa/v1/GetClockResponse.js';
+import type { StoredDocument } from '../../wire/gen/taa/v1/StoredDocument.js';
+import type { SubscriberServiceDefinition } from '../../wire/gen/taa/v1/SubscriberService.js';
+import { clientToProto, subscriberToProto } from './admin-service.js';
+import { Asker, notTheirs } from './asker.js';
+import type { Caller, ClockMessage, NodeDoors } from '../backend.js';
+import { listDoubts } from '../doubts.js';
+import type { Guard } from '../authorize.js';
+import { unary } from '../handlers.js';
+import { checkpointAsked } from './log-service.js';
+import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
+import { deliveriesTo } from './deliveries.js';
+import type { Turns } from '../fair-queue.js';
+
+export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns) {
+  const { admin, log, register } = doors;
+  const inTurn =
+    <Request, Answer>(answer: (request: Request, asker: Asker, caller: Caller) => Answer | Promise<Answer>) =>
+    (request: Request, caller: Caller, signal: AbortSignal): Promise<Answer> => {
+      const asker = new Asker(admin, caller);
+      return turns.take(asker.subscriber, signal, () => answer(request, asker, caller));
+    };
+  return unary<SubscriberServiceDefinition>(guard, {
+    GetStatus: () => {
+      const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer } = admin.status();
+      return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
+    },
+    GetGenesis: () => ({ genesis: admin.genesis() }),
+    GetClock: () => measuredClock(admin.clock()),
+    // It may wait for long, and costs nothing meanwhile.
+    GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
+
+    ListClients: inTurn((request, asker) => {
+      const wanted = textOf('device', request.device, 128);
+      if (wanted !== '') asker.requireDevice(wanted);
+      return { clients: (wanted === '' ? asker.devices() : admin.clients(wanted)).map(clientToProto) };
+    }),
+
+    ListSubscribers: inTurn((_request, { subscriber }) => ({
+      subscribers: admin
+        .subscribers()
+        .filter(({ id }) => id === subscriber)
+        .map(subscriberToProto),
+    })),
+
+    ListNotices: inTurn(async (request, asker) => {
+      requireSelf(request.subscriber, asker);
+      const notices = admin.notices(asker.subscriber, Math.min(1_000, Math.max(1, request.count)));
+      return {
+        notices: notices.map((each) => ({
+          notice: each.leaf,
+          subscribers: each.subscribers === null ? [] : [asker.subscriber],
+          timeTaiNs: String(noticeTime(each)),
+        })),
+        ...(request.withDeliveries && (await deliveriesTo(doors, asker.subscriber))),
+      };
+    }),
+
+    GetNotice: inTurn(async (request, asker) => {
+      requireSelf(request.subscriber, asker);
+      const leaf = countOf('notice', request.notice, 0);
+      if (!(await isNoticeTo(doors, leaf, asker))) throw notTheirs('notice');
+      const { topic, subject, text, values } = await admin.notice(leaf, asker.subscriber);
+      return { topic, subject, text, values };
+    }),
+
+    ListConcerns: inTurn(async (_request, { subscriber }) => {
+      const all = await doors.holdings.concerns(subscriber);
+      return { concerns: currentOf(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
+    }),
+
+    ListDocuments: inTurn(async (_request, asker) => {
+      const names = await documentsFor(doors, asker);
+      const documents = (await register.documents()).flatMap(
+        ({ hash, leafIndex, here }): StoredDocument[] => {
+          const name = names.get(hexOf(hash));
+          return name === undefined ? [] : [{ hash, leafIndex, here, name }];
+        },
+      );
+      return { documents };
+    }),
+
+    GetDocument: inTurn(async (request, asker, caller) => {
+      const [hash, at] = [bytesOf('hash', request.hash, 32, 32), countOf('at', request.at)];
+      if (!(await documentsFor(doors, asker)).has(hexOf(hash))) throw notTheirs('document');
+      const { salt, size, bytes } = await register.read(hash, at, caller);
+      return { salt, size, data: bytes };
+    }),
+
+    ListAudits: inTurn((request, asker) => ownAudits(doors, request, asker)),
+    GetTrend: inTurn((request, asker) => ownTrend(doors, request, asker)),
+    FindEntries: inTurn((request, asker) => ownEvidence(doors, request, asker)),
+    GetInclusionProof: inTurn((request, asker) => ownProof(doors, request, asker)),
+
+    GetReceipt: inTurn(async (request, asker) => {
+      const device = textOf('device', request.device, 128);
+      asker.requireDevice(device);
+      return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
+    }),
+
+    // It waits for consensus and a checkpoint, and must not hold up the turns of others meanwhile.
+    GetDoubts: async (request, caller, signal) => {
+      const device = textOf('device', request.device, 128);
+      new Asker(admin, caller).requireDevice(device);
+      return { file: await doors.doubts.file(device, false, signal) };
+    },
+
+    ListDoubts: inTurn((_request, asker) => {
+      const own = new Set(asker.devices().map(({ device }) => device.id));
+      return listDoubts(doors.doubts, (device) => own.has(device));
+    }),
+
+    GetBody: inTurn(async (request, asker) => {
+      const hash = bytesOf('hash', request.hash, 32, 32);
+      if (!(await isBodyOf(doors, hash, asker))) throw notTheirs('text');
+      const { salt, bytes } = await log.body(hash);
+      return { salt, body: bytes };
+    }),
+  });
+}
+
+/** TAA − UTC(NICT), without the addresses and the rest from which one could tell how to disturb the clock. */
+const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMessage): GetClockResponse => ({
+  ...{ node, site, now, state, sourceName },
+  sources: sources
+    .filter(({ role }) => role === 'reference')
+    .map(({ name, role, lastOffsetNs, lastUncertaintyNs, lastAgeNs }) => ({
+      ...{ name, role, lastOffsetNs, lastUncertaintyNs, lastAgeNs },
+    })),
+});
+
+const RECENT = 400n * 86_400n * NS_PER_S;
+const MAX_CONCERNS = 1_000;
+
+/** The limit drops open concerns last, so that a console never shows "All is well" because of it. */
+function currentOf(all: readonly Concern[], now: bigint): readonly Concern[] {
+  return all
+    .filter(
+      ({ open, until, reported }) =>
+        open || until === null || now - RECENT < (until > reported ? until : reported),
+    )
+    .sort((a, b) => Number(a.open) - Number(b.open) || a.leaf - b.leaf)
+    .slice(-MAX_CONCERNS)
+    .sort((a, b) => a.leaf - b.leaf);
+}
+
+function concernToProto(concern: Concern): ConcernMessage {
+  const { kind, device, node, site, number, cause, reason, open, withdrawn } = concern;
+  return {
+    ...{ kind, device, node, site, number, cause, reason, open, withdrawn },
+    leafIndex: concern.leaf,
+    sinceTaiNs: String(concern.since ?? 0n),
+    untilTaiNs: String(concern.until ?? 0n),
+    reportedTaiNs: String(concern.reported),
+  };
+}
+
+function requireSelf(named: string, { subscriber }: Asker): void {
+  if (named !== '' && named !== subscriber) throw notTheirs('subscriber id');
+}
+
+async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Asker): Promise<boolean> {
+  const [leaf] = index < log.size() ? await log.entries(index, 1) : [];
+  const record = leaf === undefined ? null : recordOf(leaf);
+  if (record?.get('type') !== 'notice') return false;
+  const named = record.get('subscribers');
+  return named === undefined || (Array.isArray(named) && named.includes(subscriber));
+}
+
+/** Their names, by hexadecimal hash. What is closed was replaced, is over, or was a mistake. */
+async function documentsFor({ register }: NodeDoors, asker: Asker): Promise<ReadonlyMap<string, string>> {
+  const isAboutThem = (subscribers: readonly string[]): boolean =>
+    subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(asker.subscriber);
+  const entries = (await register.entries()).filter(
+    ({ readers, subscribers, closedTaiNs }) =>
+      closedTaiNs === '0' &&
+      (readers === 'everybody' || (readers === 'subscribers' && isAboutThem(subscribers))),
+  );
+  return new Map(entries.flatMap(({ documents }) => documents.map(({ hash, name }) => [hexOf(hash), name])));
+}
+
+async function isBodyOf({ admin, holdings }: NodeDoors, hash: Uint8Array, asker: Asker): Promise<boolean> {
+  const isWanted = (own: Uint8Array | null | undefined): boolean => own != null && equalBytes(own, hash);
+  const devices = asker.devices().map(({ device }) => device);
+  const contacts = admin.subscribers().find(({ id }) => id === asker.subscriber)?.details;
+  if (isWanted(contacts) || devices.some(({ standing }) => isWanted(standing?.units))) return true;
+  const ids = devices.map(({ id }) => id);
+  return (await holdings.bodies(asker.subscriber, ids)).some(isWanted);
+}

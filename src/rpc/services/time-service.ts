@@ -1,0 +1,151 @@
+/**
+ * taa.v1.TimeService. The clock is read first when a query arrives, and last before the answer is sent. Delays in between
+ * make the client's interval wider, but never wrong.
+ */
+
+import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { clockReason, type ClockReading } from '../../time/types.js';
+import { requestFromProto, responseToProto, timeRequestFromProto, timeToProto } from '../../wire/mapping.js';
+import type { TimeServiceDefinition } from '../../wire/gen/taa/v1/TimeService.js';
+import type { SessionRequest__Output } from '../../wire/gen/taa/v1/SessionRequest.js';
+import type { SessionResponse as ProtoResponse } from '../../wire/gen/taa/v1/SessionResponse.js';
+import type { NodeDoors } from '../backend.js';
+import type { SessionPeer } from '../../node/node-api.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { errorOfRefusal, type Guard } from '../authorize.js';
+import { failure, readable, unary, type Unreadable } from '../handlers.js';
+import { RateMeter, type RpcLimits } from '../limits.js';
+import { resetStream } from '../reset-stream.js';
+
+/** @throws RpcError while the clock is in a state in which it serves no time */
+export function requireServable(reading: ClockReading): void {
+  const reason = clockReason(reading.state);
+  if (reason) throw new RpcError(reason);
+}
+
+export function timeHandlers(
+  doors: Pick<NodeDoors, 'clockReading' | 'certified' | 'sessions'>,
+  guard: Guard,
+  limits: RpcLimits,
+) {
+  const answers = unary<TimeServiceDefinition>(guard, {
+    GetTime: (request) => {
+      const received = doors.clockReading();
+      requireServable(received);
+      const nonce = timeRequestFromProto(request);
+      const transmitted = doors.clockReading();
+      requireServable(transmitted);
+      return timeToProto({
+        kind: 'time',
+        nonce,
+        received,
+        transmitted,
+        clockState: transmitted.state,
+        leap: transmitted.leap,
+        uncertified: !doors.certified(),
+      });
+    },
+  });
+  return { ...answers, Session: (call: SessionCall) => new SessionStream(call, doors, guard, limits) };
+}
+
+export type SessionCall = ServerDuplexStream<SessionRequest__Output | Unreadable, ProtoResponse>;
+
+/**
+ * One session stream: opens the session at Hello, passes messages in both directions, and ends when either side ends it, or when
+ * the client sends no Hello, sends too much, or does not read.
+ */
+class SessionStream {
+  readonly #call: SessionCall;
+  readonly #doors: Pick<NodeDoors, 'sessions'>;
+  readonly #guard: Guard;
+  readonly #limits: RpcLimits;
+  readonly #meter: RateMeter;
+  readonly #helloTimer: NodeJS.Timeout;
+  #unreadTimer: NodeJS.Timeout | null = null;
+  #peer: SessionPeer | null = null;
+  #ended = false;
+
+  constructor(call: SessionCall, doors: Pick<NodeDoors, 'sessions'>, guard: Guard, limits: RpcLimits) {
+    this.#call = call;
+    this.#doors = doors;
+    this.#guard = guard;
+    this.#limits = limits;
+    this.#meter = new RateMeter(limits.messagesPerSecond, limits.messageBurst, performance.now());
+    this.#helloTimer = setTimeout(() => this.#end(new RpcError('SESSION_STALLED')), limits.helloTimeoutMs);
+    call.on('data', (message: SessionRequest__Output | Unreadable) => this.#receive(message));
+    call.on('end', () => this.#end(null));
+    call.on('cancelled', () => this.#gone());
+    call.on('drain', () => this.#stopUnreadTimer());
+  }
+
+  #receive(proto: SessionRequest__Output | Unreadable): void {
+    if (this.#ended) return;
+    try {
+      const message = requestFromProto(readable(proto));
+      if (!this.#meter.take(performance.now())) throw new RpcError('RATE_LIMITED');
+      if (!this.#peer) {
+        if (message.kind !== 'hello')
+          throw new RpcError('UNEXPECTED_MESSAGE', 'the first message must be Hello');
+        clearTimeout(this.#helloTimer);
+        this.#open();
+      }
+      this.#peer?.receive(message);
+    } catch (caught) {
+      this.#end(RpcError.from(caught));
+    }
+  }
+
+  #open(): void {
+    const caller = this.#guard.callerOf(this.#call);
+    this.#guard.requireSession(caller);
+    const peer = this.#doors.sessions.open(
+      caller,
+      (message) => this.#send(responseToProto(message)),
+      (refusal) => this.#end(refusal && errorOfRefusal(refusal)),
+    );
+    // The node may have ended the session before `open` returned.
+    if (this.#ended) peer.closed();
+    else this.#peer = peer;
+  }
+
+  /** @returns false if the session has ended, or ends now because the client does not read */
+  #send(message: ProtoResponse): boolean {
+    if (this.#ended) return false;
+    if (this.#call.writableLength >= this.#limits.maxUnreadMessages) {
+      this.#end(new RpcError('SLOW_CONSUMER'));
+      return false;
+    }
+    if (!this.#call.write(message)) {
+      this.#unreadTimer ??= setTimeout(
+        () => this.#end(new RpcError('SLOW_CONSUMER')),
+        this.#limits.maxUnreadMs,
+      );
+    }
+    return true;
+  }
+
+  #end(error: RpcError | null): void {
+    if (this.#ended) return;
+    const unread = this.#call.writableLength > 0;
+    this.#gone();
+    if (error) this.#call.emit('error', failure(this.#guard, this.#call, error));
+    else this.#call.end();
+    // The status is sent only after what the client has not read yet.
+    if (unread) resetStream(this.#call);
+  }
+
+  #gone(): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    clearTimeout(this.#helloTimer);
+    this.#stopUnreadTimer();
+    this.#peer?.closed();
+    this.#peer = null;
+  }
+
+  #stopUnreadTimer(): void {
+    if (this.#unreadTimer) clearTimeout(this.#unreadTimer);
+    this.#unreadTimer = null;
+  }
+}

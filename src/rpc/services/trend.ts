@@ -1,0 +1,41 @@
+/** GetTrend, for people and for subscribers. */
+
+import { FIVE_MINUTES } from '../../history/clock-sums.js';
+import { countOf, instantOf, lengthOf, textOf } from '../../wire/fields.js';
+import type { GetTrendRequest__Output } from '../../wire/gen/taa/v1/GetTrendRequest.js';
+import type { GetTrendResponse } from '../../wire/gen/taa/v1/GetTrendResponse.js';
+import { MalformedMessage } from '../../wire/malformed.js';
+import type { HistoryDoor } from '../backend.js';
+
+const MOST_STEPS = 2_000n;
+
+export async function trendAsked(
+  history: HistoryDoor,
+  request: GetTrendRequest__Output,
+): Promise<GetTrendResponse> {
+  const [device, node] = [textOf('device', request.device, 128), textOf('node', request.node, 64)];
+  const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
+  const step = lengthOf('step_ns', request.stepNs);
+  if ((device === '') === (node === '')) throw new MalformedMessage('device', 'give either it or node');
+  if (to <= from || to - from > step * MOST_STEPS)
+    throw new MalformedMessage('step_ns', `the period has 1–${MOST_STEPS} steps`);
+  if (node !== '' && (step % FIVE_MINUTES !== 0n || from % FIVE_MINUTES !== 0n))
+    throw new MalformedMessage('step_ns', 'for a node, it and from_tai_ns are multiples of five minutes');
+  const steps = await history.trend({
+    of: node === '' ? { device } : { node },
+    period: { from, to: to - 1n },
+    step,
+    start: countOf('start', request.start),
+    end: countOf('end', request.end) || Infinity,
+  });
+  return {
+    steps: steps.map(({ from: at, range, bound, ...counts }) => ({
+      ...counts,
+      fromTaiNs: String(at),
+      measured: range !== null,
+      lowestNs: String(range?.lowest ?? 0),
+      highestNs: String(range?.highest ?? 0),
+      boundNs: String(bound),
+    })),
+  };
+}

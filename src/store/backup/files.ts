@@ -1,0 +1,145 @@
+/**
+ * A backup: ordinary files, the same from every node and engine, which any tool can copy.
+ *
+ *   FORMAT                            "taa-backup 1"
+ *   genesis
+ *   head                              where it ends, and the state there (./head.ts). Without it there is no backup yet
+ *   tile/entries/N, tile/L/N          full bundles and tiles, with the paths and bytes of C2SP tlog-tiles
+ *   checkpoints/N                     the published checkpoints of 4,096 sizes: a list of signed notes in CBOR, then its SHA-256
+ *   bodies/, documents/<hash>.<salt>  as they were sent
+ *   keys/NODE/                        only if asked for (src/host/backup/keys.ts), with their checksums in SHA256SUMS
+ *   lock/                             an empty database, which keeps a second writer out
+ *
+ * Nothing that a head speaks of changes, but for the last file of checkpoints, which grows. What lies beyond the head, because a run was
+ * interrupted, does not count.
+ */
+
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { checkBody } from '../../audit/fill.js';
+import { concat, equalBytes } from '../../base/bytes.js';
+import { asBytes, decodeMap, orNull } from '../../base/cbor-reader.js';
+import { encode } from '../../base/cbor.js';
+import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { verifyGenesis } from '../../verify/genesis.js';
+import { fileNameOf, type SaltedName } from './head.js';
+import { codeOf, messageOf, StoreError } from '../errors.js';
+
+export const FORMAT = 'taa-backup 1\n';
+
+export type SaltedKind = 'bodies' | 'documents';
+
+export interface SizedNote {
+  readonly size: number;
+  readonly note: Uint8Array;
+}
+
+/** Sizes of the tree whose checkpoints share a file. */
+export const PACK_SIZES = 4_096;
+export const packOf = (size: number): number => Math.floor((size - 1) / PACK_SIZES);
+export const packPath = (pack: number): string => `checkpoints/${String(pack).padStart(8, '0')}`;
+
+export function encodePack(notes: readonly SizedNote[]): Uint8Array {
+  const map = encode({ v: 1, notes: notes.map(({ note }) => note) });
+  return concat([map, sha256(map)]);
+}
+
+/** Null for anything that `encodePack` would not have written into this file. */
+export function decodePack(pack: number, bytes: Uint8Array): readonly SizedNote[] | null {
+  const map = bytes.subarray(0, -32);
+  if (!equalBytes(sha256(map), bytes.subarray(-32))) return null;
+  const notes = orNull(() =>
+    decodeMap(
+      map,
+      'checkpoints',
+      (reader) => {
+        reader.version(1);
+        return reader.array('notes', (note, path) => asBytes(note, {}, path), PACK_SIZES);
+      },
+      { maxBytes: 1 << 28, maxDepth: 2 },
+    ),
+  );
+  const sized = notes?.map((note) => ({ size: readCheckpoint(note)?.checkpoint.size ?? 0, note }));
+  const isInOrder = ({ size }: SizedNote, at: number): boolean =>
+    packOf(size) === pack && size > (sized?.[at - 1]?.size ?? 0);
+  return sized?.every(isInOrder) === true ? sized : null;
+}
+
+export const saltedPath = (kind: SaltedKind, name: SaltedName): string => `${kind}/${fileNameOf(name)}`;
+
+export const isContentOf = ({ hash, salt }: SaltedName, bytes: Uint8Array): boolean =>
+  checkBody({ hash, salt, bytes });
+
+/** The whole files in a directory of documents or bodies, by their hashes in hexadecimal. */
+export async function saltedIn(directory: string): Promise<ReadonlyMap<string, SaltedName>> {
+  const found = new Map<string, SaltedName>();
+  for (const name of await namesIn(directory)) {
+    const [, hash, salt] = /^([0-9a-f]{64})\.([0-9a-f]{32})$/.exec(name) ?? [];
+    if (hash !== undefined && salt !== undefined)
+      found.set(hash, { hash: Buffer.from(hash, 'hex'), salt: Buffer.from(salt, 'hex') });
+  }
+  return found;
+}
+
+/** None if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
+export async function namesIn(directory: string): Promise<readonly string[]> {
+  try {
+    return await readdir(directory);
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw unreadable(directory, error);
+  }
+}
+
+/** Null if there is no such file. @throws StoreError DIRECTORY_UNUSABLE, STORAGE_READ_FAILED */
+export async function contentsOf(file: string): Promise<Uint8Array | null> {
+  try {
+    const bytes = await readFile(file);
+    return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return null;
+    throw unreadable(file, error);
+  }
+}
+
+/** @throws StoreError BACKUP_NEWER_VERSION, BACKUP_DAMAGED */
+export async function hasFormat(path: string): Promise<boolean> {
+  const bytes = await contentsOf(join(path, 'FORMAT'));
+  if (bytes === null) return false;
+  const text = Buffer.from(bytes).toString('latin1');
+  if (text === FORMAT) return true;
+  if (!/^taa-backup [1-9]\d*\n$/.test(text))
+    throw backupDamaged(path, 'FORMAT', 'names no format of backups');
+  throw new StoreError(
+    'BACKUP_NEWER_VERSION',
+    `${path} has the format ${text.trim()}, this program knows ${FORMAT.trim()}`,
+    'Install the newer release that wrote it',
+  );
+}
+
+/** A genesis that does not verify is damage, and not that of another cluster. @throws StoreError BACKUP_DAMAGED */
+export function requireSoundGenesis(path: string, genesis: Uint8Array): void {
+  try {
+    verifyGenesis(genesis, nodeVerifier);
+  } catch {
+    throw backupDamaged(path, 'genesis', 'is no signed genesis');
+  }
+}
+
+export const backupDamaged = (path: string, file: string, what: string): StoreError =>
+  new StoreError(
+    'BACKUP_DAMAGED',
+    `${join(path, file)} ${what}`,
+    'Take another copy of the backup, or make a new one into an empty directory',
+  );
+
+const unreadable = (file: string, cause: unknown): StoreError =>
+  codeOf(cause) === 'EIO'
+    ? new StoreError('STORAGE_READ_FAILED', `${file}: ${messageOf(cause)}`, 'Check the volume', cause)
+    : new StoreError(
+        'DIRECTORY_UNUSABLE',
+        `${file} cannot be read: ${messageOf(cause)}`,
+        'Check the path, and that this account may read it (sudo -u, or sudo chown -R for a copy)',
+        cause,
+      );

@@ -1,0 +1,152 @@
+/** A backup (./files.ts), read like the ledger and the consensus log of a node. Nothing is written, and nothing is proven here. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LedgerStore } from '../../audit/storage.js';
+import { decodeBundle, entriesPath, fullTiles, tilePath } from '../../audit/tiles.js';
+import type { DetachedBody } from '../../audit/types.js';
+import { hexOf } from '../../base/bytes.js';
+import type { RaftLogStore } from '../../raft/storage.js';
+import { logIndex, term } from '../../raft/types.js';
+import { deliver } from '../promisify.js';
+import {
+  backupDamaged,
+  contentsOf,
+  decodePack,
+  hasFormat,
+  isContentOf,
+  packOf,
+  packPath,
+  saltedPath,
+  type SaltedKind,
+  type SizedNote,
+} from './files.js';
+import { decodeHead, type BackupHead, type SaltedName } from './head.js';
+import { StoreError } from '../errors.js';
+
+/** Either file shows that it is, or was, a backup. */
+export const isBackup = (path: string): boolean =>
+  existsSync(join(path, 'FORMAT')) || existsSync(join(path, 'head'));
+
+export type LedgerToRead = Omit<LedgerStore, 'former' | 'write' | 'sync' | 'readBodies'>;
+
+export class Backup {
+  readonly path: string;
+  readonly genesis: Uint8Array;
+  readonly head: BackupHead;
+  readonly #bodies: ReadonlyMap<string, SaltedName>;
+  /** The one that was read last: checkpoints are asked for one after the other. */
+  #pack: { readonly number: number; readonly notes: readonly SizedNote[] } | null = null;
+
+  private constructor(path: string, genesis: Uint8Array, head: BackupHead) {
+    this.path = path;
+    this.genesis = genesis;
+    this.head = head;
+    this.#bodies = new Map(head.bodies.map((name) => [hexOf(name.hash), name]));
+  }
+
+  /** @param headFile another one only for a writer, before that takes its place @throws StoreError */
+  static async open(path: string, headFile = 'head'): Promise<Backup> {
+    const isMarked = await hasFormat(path);
+    const bytes = await contentsOf(join(path, headFile));
+    if (bytes === null) {
+      throw new StoreError(
+        'BACKUP_NOT_FOUND',
+        isMarked
+          ? `${path} has no head: its first run, or the copy of it, was not finished`
+          : `${path} is no backup`,
+        'Name a directory that taad backup has written to its end',
+      );
+    }
+    if (!isMarked) throw backupDamaged(path, 'FORMAT', 'is missing');
+    const head = decodeHead(bytes);
+    if (head === null) throw backupDamaged(path, headFile, 'is not what was written');
+    const genesis = await contentsOf(join(path, 'genesis'));
+    if (genesis === null) throw backupDamaged(path, 'genesis', 'is missing');
+    return new Backup(path, genesis, head);
+  }
+
+  readonly ledger: LedgerToRead = {
+    loadImage: (done) => done(null, this.head.image),
+    loadOrigin: (done) => done(null, null),
+    loadKept: (done) => done(null, this.head.kept),
+    readTile: (level, index, done) => deliver(this.#full(level, index, tilePath(level, index)), done),
+    readBundle: (index, done) => deliver(this.#bundle(index), done),
+    readBody: (hash, done) => deliver(this.#body(hash), done),
+    readCheckpoint: (size, done) => deliver(this.#checkpointFrom(size), done),
+    newestCheckpoint: (done) => done(null, this.head.checkpoint),
+  };
+
+  /** Only committed entries, and no vote. */
+  readonly log: Pick<RaftLogStore, 'load' | 'read'> = {
+    load: (done) => {
+      const { entries, image } = this.head;
+      const lastIndex = logIndex(image.appliedIndex);
+      done(null, {
+        hardState: { term: entries.at(-1)?.term ?? term(0), vote: null, commit: lastIndex },
+        firstIndex: logIndex(lastIndex - entries.length + 1),
+        lastIndex,
+        termRuns: entries
+          .filter((entry, at) => entry.term !== entries[at - 1]?.term)
+          .map((entry) => ({ firstIndex: entry.index, term: entry.term })),
+      });
+    },
+    // They are in memory anyway.
+    read: (from, to, _maxBytes, done) =>
+      done(
+        null,
+        this.head.entries.filter(({ index }) => index >= from && index <= to),
+      ),
+  };
+
+  /** Those of one file that count. @throws StoreError BACKUP_DAMAGED */
+  async checkpoints(pack: number): Promise<readonly SizedNote[]> {
+    if (this.#pack?.number === pack) return this.#pack.notes;
+    const bytes = await this.#required(packPath(pack));
+    const all = decodePack(pack, bytes);
+    if (all === null) throw backupDamaged(this.path, packPath(pack), 'is not what was written');
+    const notes = all.filter(({ size }) => size <= this.head.image.size);
+    this.#pack = { number: pack, notes };
+    return notes;
+  }
+
+  /** A document or a body that the head names. @throws StoreError BACKUP_DAMAGED */
+  async contents(kind: SaltedKind, name: SaltedName): Promise<Uint8Array> {
+    const file = saltedPath(kind, name);
+    const bytes = await this.#required(file);
+    if (!isContentOf(name, bytes)) throw backupDamaged(this.path, file, 'is not what its hash says');
+    return bytes;
+  }
+
+  async #required(file: string): Promise<Uint8Array> {
+    const bytes = await contentsOf(join(this.path, file));
+    if (bytes === null) throw backupDamaged(this.path, file, 'is missing');
+    return bytes;
+  }
+
+  #full(level: number, index: number, file: string): Promise<Uint8Array | null> {
+    const counts = index < fullTiles(this.head.image.size, level);
+    return counts ? contentsOf(join(this.path, file)) : Promise.resolve(null);
+  }
+
+  async #bundle(index: number): Promise<readonly Uint8Array[] | null> {
+    const bytes = await this.#full(0, index, entriesPath(index));
+    if (bytes === null) return null;
+    const leaves = decodeBundle(bytes);
+    if (leaves === null) throw backupDamaged(this.path, entriesPath(index), 'is no bundle of records');
+    return leaves;
+  }
+
+  async #body(hash: Uint8Array): Promise<DetachedBody | null> {
+    const name = this.#bodies.get(hexOf(hash));
+    return name === undefined ? null : { ...name, bytes: await this.contents('bodies', name) };
+  }
+
+  async #checkpointFrom(least: number): Promise<Uint8Array | null> {
+    for (let pack = packOf(Math.max(least, 1)); pack <= packOf(this.head.image.size); pack++) {
+      const found = (await this.checkpoints(pack)).find(({ size }) => size >= least);
+      if (found !== undefined) return found.note;
+    }
+    return null;
+  }
+}

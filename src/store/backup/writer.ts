@@ -1,0 +1,209 @@
+/**
+ * Writes a backup (./files.ts). Order of a run, and what holds if it is killed or the disk fills after each step:
+ *   1. files that are missing or wrong, each one whole or not at all, durable, and read back. The old head counts, and has all its files.
+ *   2. the new head, read back and verified, takes the place of the old one. It has all its files.
+ *   3. documents and bodies that it does not name are removed. What is left of them goes with the next run.
+ */
+
+import { rename, rm, stat, statfs } from 'node:fs/promises';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { bytesOf, equalBytes } from '../../base/bytes.js';
+import { makeDirectory, syncDirectory, writeFileAtomically } from '../../files/atomic-file.js';
+import {
+  backupDamaged,
+  contentsOf,
+  FORMAT,
+  hasFormat,
+  namesIn,
+  requireSoundGenesis,
+  type SaltedKind,
+} from './files.js';
+import { decodeHead, encodeHead, fileNameOf, type BackupHead } from './head.js';
+import { Backup } from './reader.js';
+import { whileLocked } from '../directory-lock.js';
+import { codeOf, isDiskFull, messageOf, StoreError } from '../errors.js';
+
+/** What a backup leaves free on the volume of the node, which ends if it cannot write its log. Bytes. */
+const RESERVE = 512 * 1024 * 1024;
+/** What a run leaves that was killed before it wrote FORMAT, and what a new volume has. */
+const MAY_BE_THERE = new Set(['lock', 'FORMAT.new', 'lost+found']);
+
+export interface BackupPlace {
+  readonly path: string;
+  /** Of the node that is copied. */
+  readonly dataDirectory: string;
+  readonly genesis: Uint8Array;
+}
+
+export class BackupWriter {
+  readonly path: string;
+  /** A disk that fails takes node and backup together. */
+  readonly sharesVolume: boolean;
+  /** Of the last run that came to its end. */
+  readonly before: BackupHead | null;
+  readonly written = { files: 0, bytes: 0 };
+  /** Files that were there, and wrong. */
+  readonly mended: string[] = [];
+
+  private constructor(path: string, sharesVolume: boolean, before: BackupHead | null) {
+    this.path = path;
+    this.sharesVolume = sharesVolume;
+    this.before = before;
+  }
+
+  /** In a directory that is new, empty, or a backup of the same cluster. @throws StoreError */
+  static async writing<T>(place: BackupPlace, work: (writer: BackupWriter) => Promise<T>): Promise<T> {
+    const { path, dataDirectory, genesis } = place;
+    try {
+      await requirePlace(place);
+      const sharesVolume = (await stat(path)).dev === (await stat(dataDirectory)).dev;
+      return await whileLocked(join(path, 'lock'), `another backup is being written to ${path}`, async () => {
+        const writer = new BackupWriter(path, sharesVolume, await headIn(place));
+        await writer.put('FORMAT', bytesOf(FORMAT));
+        await writer.put('genesis', genesis);
+        return work(writer);
+      });
+    } catch (error) {
+      throw explained(path, error);
+    }
+  }
+
+  /** Null if it is missing, or if the disk cannot read it any more. */
+  read(file: string): Promise<Uint8Array | null> {
+    return contentsOf(join(this.path, file)).catch((error: unknown) => {
+      if (codeOf(error) === 'STORAGE_READ_FAILED') return null;
+      throw error;
+    });
+  }
+
+  /**
+   * Sees to it that a file is there and right.
+   * @param make asked only if it is not; null: there is nothing to make it from
+   * @returns whether it is there now
+   */
+  async ensure(
+    file: string,
+    isRight: (bytes: Uint8Array) => boolean,
+    make: () => Promise<Uint8Array | null>,
+  ): Promise<boolean> {
+    const found = await this.read(file);
+    if (found !== null && isRight(found)) return true;
+    const bytes = await make();
+    if (bytes === null) return false;
+    await this.write(file, bytes);
+    if (found !== null) this.mended.push(file);
+    return true;
+  }
+
+  /** The same for contents that are at hand. */
+  async put(file: string, bytes: Uint8Array): Promise<void> {
+    const isSame = (found: Uint8Array): boolean => equalBytes(found, bytes);
+    await this.ensure(file, isSame, () => Promise.resolve(bytes));
+  }
+
+  /** One file at a time, each synced: a sync of the node on the same volume never waits for more than that. */
+  async write(file: string, bytes: Uint8Array): Promise<void> {
+    const path = join(this.path, file);
+    if (this.sharesVolume) await this.#requireRoom(bytes.length);
+    await makeDirectory(dirname(path));
+    await writeFileAtomically(path, bytes);
+    const back = await this.read(file);
+    if (back === null || !equalBytes(back, bytes))
+      throw notWritten(this.path, `${file} was read back, and is not what was written`);
+    this.written.files += 1;
+    this.written.bytes += bytes.length;
+  }
+
+  /**
+   * Steps 2 and 3.
+   * @param verify given the new backup as a restore would open it; the old one stays if it throws
+   * @returns the bytes of the head, and how many documents and bodies have left
+   */
+  async finish(
+    head: BackupHead,
+    verify: (backup: Backup) => void,
+  ): Promise<{ readonly bytes: Uint8Array; readonly removed: number }> {
+    const bytes = encodeHead(head);
+    await this.write('head.next', bytes);
+    verify(await Backup.open(this.path, 'head.next'));
+    await rename(join(this.path, 'head.next'), join(this.path, 'head'));
+    await syncDirectory(this.path);
+    return { bytes, removed: (await this.#sweep('bodies', head)) + (await this.#sweep('documents', head)) };
+  }
+
+  async #sweep(kind: SaltedKind, head: BackupHead): Promise<number> {
+    const directory = join(this.path, kind);
+    const named = new Set(head[kind].map(fileNameOf));
+    const spare = (await namesIn(directory)).filter(
+      (name) => /^[0-9a-f]{64}\./.test(name) && !named.has(name),
+    );
+    for (const name of spare) await rm(join(directory, name));
+    if (spare.length > 0) await syncDirectory(directory);
+    return spare.length;
+  }
+
+  async #requireRoom(bytes: number): Promise<void> {
+    const { bavail, bsize } = await statfs(this.path);
+    if (bavail * bsize - bytes >= RESERVE) return;
+    throw noRoom(
+      `${this.path} is on the volume of the node, whose last ${RESERVE / 2 ** 20} MiB are for its log`,
+    );
+  }
+}
+
+/** Makes the directory, but none above it: that would hide a volume that is not mounted. */
+async function requirePlace({ path, dataDirectory }: BackupPlace): Promise<void> {
+  if (relative(dataDirectory, path).split(sep)[0] !== '..')
+    throw unfit(`${path} lies in the data directory`, 'Name a directory on another volume');
+  const above = dirname(resolve(path));
+  if ((await stat(above).catch(() => null)) === null)
+    throw unfit(`there is no directory ${above}, or this account may not enter it`, 'Mount or make it');
+  await makeDirectory(path);
+  if (await hasFormat(path)) return;
+  const foreign = (await namesIn(path)).filter((name) => !MAY_BE_THERE.has(name));
+  if (foreign.length > 0)
+    throw unfit(
+      `${path} holds ${foreign.slice(0, 3).join(', ')}, and no backup`,
+      'Name a new or empty directory',
+    );
+}
+
+async function headIn({ path, genesis }: BackupPlace): Promise<BackupHead | null> {
+  const own = await contentsOf(join(path, 'genesis'));
+  if (own !== null && !equalBytes(own, genesis)) {
+    requireSoundGenesis(path, own);
+    throw unfit(`${path} holds another genesis than this node`, 'Name another directory');
+  }
+  const bytes = await contentsOf(join(path, 'head'));
+  const head = bytes === null ? null : decodeHead(bytes);
+  if (bytes !== null && head === null) throw backupDamaged(path, 'head', 'is not what was written');
+  return head;
+}
+
+const KEPT = 'A backup that was there is still whole';
+
+const unfit = (what: string, remedy: string): StoreError =>
+  new StoreError('BACKUP_PLACE_UNFIT', what, remedy);
+
+const noRoom = (what: string, cause?: unknown): StoreError =>
+  new StoreError(
+    'BACKUP_NO_ROOM',
+    what,
+    `${KEPT}; make room and run this again: it goes on where it ended`,
+    cause,
+  );
+
+const notWritten = (path: string, why: string, cause?: unknown): StoreError =>
+  new StoreError(
+    'BACKUP_NOT_WRITTEN',
+    `${path}: ${why}`,
+    `${KEPT}; check that it is a directory on a sound volume, and that this account may write there`,
+    cause,
+  );
+
+/** What the system refused, in the words of a backup. */
+function explained(path: string, error: unknown): unknown {
+  if (codeOf(error) === 'BACKUP_NO_ROOM') return error;
+  if (isDiskFull(error)) return noRoom(`the volume of ${path}, or that of the node, is full`, error);
+  return error instanceof Error && 'syscall' in error ? notWritten(path, messageOf(error), error) : error;
+}

@@ -1,0 +1,317 @@
+/**
+ * An ordered key-value database, as little of it as the log and the ledger need, and the guards that no engine gives:
+ *
+ * - nothing reaches a binding before open or after close (rocksdb 5.2.1 ends the process with SIGSEGV);
+ * - close waits for all pending work;
+ * - the first failed write poisons the store: whatever was still in flight is not acknowledged either, and every later
+ *   call fails. After EIO from fdatasync the next unsynced put of RocksDB succeeds, and the pages it would build on may
+ *   be gone (Rebello et al., USENIX ATC 2020), so there is no retry.
+ *
+ * Engines do not verify checksums in iterators, so every caller puts its own check around its values.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  StorageClosedError,
+  StorageFailedError,
+  StoreError,
+  isDiskFull,
+  messageOf,
+  REPLACE,
+} from '../errors.js';
+
+export type Operation =
+  | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
+  | { readonly type: 'del'; readonly key: Uint8Array };
+
+/** Keys in bytewise order: `gte` ≤ key < `lt`. An absent bound does not bound. */
+export interface KeyRange {
+  readonly gte?: Uint8Array;
+  readonly lt?: Uint8Array;
+}
+
+export interface IterateOptions extends KeyRange {
+  /** Descending order. */
+  readonly reverse?: boolean;
+  /** At most so many keys. */
+  readonly limit?: number;
+}
+
+/**
+ * All keys. A new database is compacted once over this range: from then on a new table that overlaps no other is moved to the next
+ * level instead of being copied, which cost a busy node a twentieth of its processor time.
+ */
+export const EVERYTHING: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
+
+/** Return false to stop. Called synchronously; may throw, which ends the iteration with that error. */
+export type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
+
+export type EngineName = 'journal' | 'rocksdb' | 'leveldb' | 'memory';
+
+/** Something was missing when a store was opened; the rest can be read. */
+export interface Loss {
+  readonly what: string;
+  /** The value of this key was written after everything that is missing. */
+  readonly precedes: (key: Uint8Array) => boolean;
+}
+
+/** What a binding must offer. Not for use beside `openKeyValueStore`, which adds the guards. */
+export interface Engine {
+  readonly name: EngineName;
+  open(options: OpenOptions): Promise<void>;
+  /** Atomic. With `sync`, resolves when it is on disk. */
+  batch(operations: readonly Operation[], sync: boolean): Promise<void>;
+  /** Makes every earlier batch durable. `marker` may be written to get there. */
+  flush(marker: Operation): Promise<void>;
+  get(key: Uint8Array): Promise<Uint8Array | undefined>;
+  /** Sees the state at its start: a consistent snapshot. */
+  iterate(options: IterateOptions, visit: Visit): Promise<void>;
+  clear(range: KeyRange): Promise<void>;
+  compact(range: Required<KeyRange>): Promise<void>;
+  /** The files written so far are never reused. Absent: this engine reuses none. */
+  retire?(): void;
+  /** Absent: this engine cannot tell. */
+  loss?(): Loss | null;
+  /** Where the disk could not read; zeros were handed over. Absent: this engine fails instead. */
+  unreadable?(): string | null;
+  /** The loss has been dealt with: it is not reported again, not even after a restart. */
+  settleLoss?(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface OpenOptions {
+  readonly readOnly: boolean;
+  readonly createIfMissing: boolean;
+}
+
+export interface KeyValueStore {
+  readonly engine: EngineName;
+  /** What the engine knows to have lost; null: nothing. */
+  readonly loss: Loss | null;
+  /** The first place that the disk could not read, for which zeros were returned; null: none so far. */
+  readonly unreadable: string | null;
+  settleLoss(): Promise<void>;
+  batch(operations: readonly Operation[], sync: boolean): Promise<void>;
+  flush(marker: Operation): Promise<void>;
+  get(key: Uint8Array): Promise<Uint8Array | undefined>;
+  /** The values in the order of the keys. */
+  getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
+  iterate(options: IterateOptions, visit: Visit): Promise<void>;
+  /** Removes a range. Not atomic and not durable until the next synced batch; slow (tombstones), so never on a hot path. */
+  clear(range: KeyRange): Promise<void>;
+  compact(range: Required<KeyRange>): Promise<void>;
+  /** See `Engine.retire`. */
+  retire?(): void;
+  /**
+   * Waits for pending work; a second call returns the same promise. After a failed write it may never resolve: RocksDB
+   * can wait for ever for a flush that a full disk has refused (DBImpl::CloseHelper). `closeAllStores` has a limit.
+   */
+  close(): Promise<void>;
+}
+
+/** @throws StoreError STORAGE_LOCKED when another process or handle has it open, STORAGE_OPEN_FAILED otherwise. */
+export async function openKeyValueStore(
+  engine: Engine,
+  options: OpenOptions = { readOnly: false, createIfMissing: true },
+): Promise<KeyValueStore> {
+  try {
+    await engine.open(options);
+  } catch (error) {
+    throw error instanceof StoreError ? error : openFailed(engine.name, error);
+  }
+  const store = new GuardedStore(engine, options.readOnly);
+  openStores.add(store);
+  return store;
+}
+
+/** Opens a database that exists, and closes it after `work`. By default nothing in it can be changed. */
+export async function within<T>(
+  engine: Engine | Promise<Engine>,
+  work: (store: KeyValueStore) => Promise<T>,
+  { readOnly = true }: { readonly readOnly?: boolean } = {},
+): Promise<T> {
+  const opened = await openKeyValueStore(await engine, { readOnly, createIfMissing: false });
+  try {
+    return await work(opened);
+  } finally {
+    await opened.close();
+  }
+}
+
+/** For the end of the process: an engine's threads must be at rest before the C++ destructors run. */
+const openStores = new Set<KeyValueStore>();
+
+/** Closes every store of this process. False when one did not close within the limit. */
+export async function closeAllStores(limitMs: number): Promise<boolean> {
+  const closing = Promise.allSettled([...openStores].map((store) => store.close())).then(() => true);
+  const limit = new AbortController();
+  const tooLong = delay(limitMs, false, { signal: limit.signal });
+  try {
+    return await Promise.race([closing, tooLong]);
+  } finally {
+    limit.abort();
+    tooLong.catch(() => undefined); // the abort
+  }
+}
+
+function openFailed(name: EngineName, error: unknown): StoreError {
+  const text = `${messageOf(error)} ${error instanceof Error ? messageOf(error.cause ?? '') : ''}`;
+  if (/lock/i.test(text) && /hold|held|unavailable|already/i.test(text)) {
+    return new StoreError(
+      'STORAGE_LOCKED',
+      `another process has this ${name} database open`,
+      'Stop the other process, or give this one its own data directory',
+      error,
+    );
+  }
+  if (isDiskFull(text)) return new StorageFailedError(`the ${name} database does not open`, error);
+  if (isForbidden(text)) return forbidden(`the ${name} database does not open: ${text.trim()}`, error);
+  if (/read-only file system|EROFS/i.test(text)) {
+    return new StoreError(
+      'DIRECTORY_UNUSABLE',
+      `the ${name} database does not open: ${text.trim()}`,
+      'The system mounts a volume read-only when its disk fails: read the kernel log, check the file system (fsck), and mount it writable again',
+      error,
+    );
+  }
+  return new StoreError(
+    'STORAGE_OPEN_FAILED',
+    `the ${name} database does not open: ${text.trim()}`,
+    `Check that the volume is readable; if the files are damaged, keep a copy and ${REPLACE}`,
+    error,
+  );
+}
+
+const isForbidden = (text: string): boolean => /permission denied|EACCES/i.test(text);
+
+/** No damage: an account that may read the files finds them intact. */
+const forbidden = (what: string, cause: unknown): StoreError =>
+  new StoreError(
+    'DIRECTORY_UNUSABLE',
+    what,
+    'Give its files to the account that runs the node, or run this as that account (sudo -u)',
+    cause,
+  );
+
+class GuardedStore implements KeyValueStore {
+  readonly #engine: Engine;
+  readonly #readOnly: boolean;
+  readonly #pending = new Set<Promise<unknown>>();
+  #closing: Promise<void> | null = null;
+  #failure: StorageFailedError | null = null;
+
+  constructor(engine: Engine, readOnly: boolean) {
+    this.#engine = engine;
+    this.#readOnly = readOnly;
+  }
+
+  get engine(): EngineName {
+    return this.#engine.name;
+  }
+
+  get loss(): Loss | null {
+    return this.#engine.loss?.() ?? null;
+  }
+
+  get unreadable(): string | null {
+    return this.#engine.unreadable?.() ?? null;
+  }
+
+  async settleLoss(): Promise<void> {
+    if (this.loss !== null) await this.#write('settling a loss', async () => this.#engine.settleLoss?.());
+  }
+
+  batch(operations: readonly Operation[], sync: boolean): Promise<void> {
+    return this.#write(sync ? 'a synced batch' : 'a batch', () => this.#engine.batch(operations, sync));
+  }
+
+  flush(marker: Operation): Promise<void> {
+    return this.#write('a flush', () => this.#engine.flush(marker));
+  }
+
+  clear(range: KeyRange): Promise<void> {
+    return this.#write('removing a range', () => this.#engine.clear(range));
+  }
+
+  compact(range: Required<KeyRange>): Promise<void> {
+    return this.#write('a compaction', () => this.#engine.compact(range));
+  }
+
+  retire(): void {
+    this.#engine.retire?.();
+  }
+
+  get(key: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.#read('get', () => this.#engine.get(key));
+  }
+
+  getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    return Promise.all(keys.map((key) => this.get(key)));
+  }
+
+  iterate(options: IterateOptions, visit: Visit): Promise<void> {
+    return this.#read('iterate', () => this.#engine.iterate(options, visit));
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#drainAndClose();
+    return this.#closing;
+  }
+
+  async #drainAndClose(): Promise<void> {
+    await Promise.allSettled(this.#pending);
+    await this.#engine.close();
+    openStores.delete(this);
+  }
+
+  #write(what: string, work: () => Promise<void>): Promise<void> {
+    if (this.#readOnly) {
+      return Promise.reject(
+        new StoreError(
+          'STORAGE_READ_ONLY',
+          `${what} on a store opened for inspection`,
+          'Open it for writing',
+        ),
+      );
+    }
+    return this.#track(what, async () => {
+      try {
+        await work();
+      } catch (error) {
+        this.#failure ??= new StorageFailedError(`${what} failed`, error);
+      }
+      // Also a batch that the engine calls successful is not acknowledged once another has failed.
+      if (this.#failure !== null) throw this.#failure;
+    });
+  }
+
+  #read<T>(what: string, work: () => Promise<T>): Promise<T> {
+    return this.#track(what, async () => {
+      try {
+        return await work();
+      } catch (error) {
+        if (error instanceof StoreError) throw error;
+        const failed = `the ${this.#engine.name} database cannot read: ${messageOf(error)}`;
+        if (isForbidden(failed)) throw forbidden(failed, error);
+        throw new StoreError(
+          'STORAGE_READ_FAILED',
+          failed,
+          'Keep a copy of the data directory for inspection and check the volume',
+          error,
+        );
+      }
+    });
+  }
+
+  #track<T>(what: string, work: () => Promise<T>): Promise<T> {
+    if (this.#closing !== null) return Promise.reject(new StorageClosedError(what));
+    if (this.#failure !== null) return Promise.reject(this.#failure);
+    const running = work();
+    this.#pending.add(running);
+    const forget = (): void => {
+      this.#pending.delete(running);
+    };
+    running.then(forget, forget);
+    return running;
+  }
+}

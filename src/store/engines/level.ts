@@ -1,0 +1,145 @@
+/**
+ * The LevelDB engine (classic-level 3): the default where rocksdb does not load, and a choice by configuration elsewhere.
+ * LevelDB has no read-only mode: opening for inspection works on a private copy, so that the evidence stays as it was found.
+ */
+
+import { cp, link, readdir, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { ClassicLevel } from 'classic-level';
+import { bufferOf, rangeOf, toBinding } from './binding.js';
+import { linkable } from '../ledger/database-copy.js';
+import { messageOf, StoreError } from '../errors.js';
+import type { Engine, IterateOptions, Visit } from './kv.js';
+import { OPEN_TABLES, WRITE_BUFFER_BYTES } from './rocksdb.js';
+import { openScratch, type Scratch } from '../scratch.js';
+
+type Handle = ClassicLevel<Buffer, Buffer>;
+
+/** Entries fetched by one call of an iterator. */
+const ITERATOR_ENTRIES = 1000;
+const ITERATOR_BYTES = 256 << 10;
+
+/**
+ * Where a database is copied to for reading. `elsewhere`: into the temporary directory, so that nothing appears where evidence lies;
+ * on another volume this takes as much room as the database. `beside` it, on its own volume: its tables are linked or it is not
+ * opened, so that this takes no room however large it is.
+ */
+export type PrivateCopy = 'elsewhere' | 'beside';
+
+export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): Engine {
+  let handle: Handle | null = null;
+  let privateCopy: Scratch | null = null;
+  const db = (): Handle => {
+    if (handle === null) throw new Error('the LevelDB engine is not open');
+    return handle;
+  };
+  return {
+    name: 'leveldb',
+    async open({ readOnly, createIfMissing }) {
+      const { ClassicLevel: Level } = await import('classic-level');
+      if (readOnly) privateCopy = await copyForReading(location, copy);
+      const opened: Handle = new Level(privateCopy?.directory ?? location, {
+        keyEncoding: 'buffer',
+        valueEncoding: 'buffer',
+        createIfMissing,
+        // As for RocksDB: what is stored does not compress.
+        compression: false,
+        writeBufferSize: WRITE_BUFFER_BYTES,
+        maxOpenFiles: OPEN_TABLES,
+      });
+      try {
+        await opened.open();
+      } catch (error) {
+        privateCopy?.remove();
+        throw error;
+      }
+      handle = opened;
+      if (!readOnly) await removeLeftCopies(location);
+    },
+    batch: (operations, sync) => db().batch(operations.map(toBinding), { sync }),
+    // A synced write syncs only the current write-ahead file, not one that was rotated a moment ago. Compacting any
+    // range first moves the memtable, and with it all write-ahead files, into synced tables.
+    flush: async (marker) => {
+      await db().compactRange(bufferOf(marker.key), bufferOf(marker.key));
+      // That says nothing of a failure; the next write does.
+      await db().batch([toBinding(marker)], { sync: true });
+    },
+    get: (key) => db().get(bufferOf(key)),
+    iterate: (options, visit) => iterate(db(), options, visit),
+    clear: (range) => db().clear(rangeOf(range)),
+    compact: ({ gte, lt }) => db().compactRange(bufferOf(gte), bufferOf(lt)),
+    close: async () => {
+      await db().close();
+      privateCopy?.remove();
+    },
+  };
+}
+
+async function iterate(db: Handle, options: IterateOptions, visit: Visit): Promise<void> {
+  const iterator = db.iterator({
+    ...rangeOf(options),
+    reverse: options.reverse ?? false,
+    limit: options.limit ?? Infinity,
+    highWaterMarkBytes: ITERATOR_BYTES,
+  });
+  const page = Math.min(ITERATOR_ENTRIES, options.limit ?? ITERATOR_ENTRIES);
+  try {
+    for (;;) {
+      const entries = await iterator.nextv(page);
+      if (entries.length === 0) return;
+      for (const [key, value] of entries) if (!visit(key, value)) return;
+    }
+  } finally {
+    await iterator.close();
+  }
+}
+
+/** Tables never change once written, so links do; what LevelDB appends to or replaces is copied. */
+async function copyForReading(location: string, place: PrivateCopy): Promise<Scratch> {
+  const names = await readdir(location);
+  const mayLink = linkable(names);
+  const copy = place === 'beside' ? scratchBeside(location) : openScratch('taa-inspect-');
+  try {
+    for (const name of names) {
+      if (name === 'LOCK') continue;
+      const [from, to] = [join(location, name), join(copy.directory, name)];
+      if (!mayLink(name)) await cp(from, to);
+      else if (place === 'beside')
+        await link(from, to).catch((cause: unknown) => refuseCopy(location, cause));
+      else await link(from, to).catch(() => cp(from, to));
+    }
+  } catch (error) {
+    copy.remove();
+    throw error;
+  }
+  return copy;
+}
+
+const besidePrefix = (location: string): string => `${basename(location)}.read-`;
+
+function scratchBeside(location: string): Scratch {
+  try {
+    return openScratch(besidePrefix(location), dirname(location));
+  } catch (cause) {
+    return refuseCopy(location, cause);
+  }
+}
+
+/** Not as a database that does not open: that is taken for damage. */
+function refuseCopy(location: string, cause: unknown): never {
+  throw new StoreError(
+    'DIRECTORY_UNUSABLE',
+    `LevelDB can be read only on a private copy, and ${location} cannot be linked into one beside it: ${messageOf(cause)}`,
+    'Run this as the account that owns the directory (sudo -u), on a writable volume',
+    cause,
+  );
+}
+
+/** Of a process that was killed while it read: the links would hold the room of tables that are long given up. */
+async function removeLeftCopies(location: string): Promise<void> {
+  const parent = dirname(location);
+  const names = await readdir(parent).catch(() => []);
+  for (const name of names.filter((found) => found.startsWith(besidePrefix(location))))
+    // Best effort: another account may have made it.
+    await rm(join(parent, name), { recursive: true, force: true }).catch(() => undefined);
+}

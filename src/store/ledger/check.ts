@@ -1,0 +1,160 @@
+/**
+ * Checks that every tile and bundle exists that the image refers to. A seal shows a changed value, not a missing one, and both engines
+ * can lose a range of unsynced writes in the middle: after a power cut (the older of two write-ahead files was never synced), or when a
+ * write-ahead file is damaged.
+ *
+ * Such a range lies within the reach of the write-ahead files, so a start checks the newest values only, as it does for the log
+ * (../raft-log/outline.ts). `verifyLedger` checks all.
+ */
+
+import type { LedgerImage, LedgerOrigin } from '../../audit/storage.js';
+import { fullTiles, MAX_TILE_LEVEL } from '../../audit/tiles.js';
+import { LedgerDamagedError } from '../errors.js';
+import type { KeyValueStore } from '../engines/kv.js';
+import {
+  bundleKey,
+  decodeImage,
+  decodeOrigin,
+  IMAGE_KEY,
+  openedValue,
+  ORIGIN_KEY,
+  placeOf,
+  readingLedger,
+  requireSealed,
+  SYNCED_IMAGE_KEY,
+  tileKey,
+} from './values.js';
+import type { WriteNumbers } from './write-numbers.js';
+
+export interface LedgerDatabases {
+  readonly tree: KeyValueStore;
+  readonly index: KeyValueStore;
+}
+
+/** Three memtables: two may be unflushed, one for the batch that crosses the border. */
+const CHECKED_BYTES = 12 << 20;
+/** Values fetched at once. */
+const PAGE = 16;
+
+async function readImage(index: KeyValueStore, key: Uint8Array): Promise<LedgerImage | null> {
+  const value = await readingLedger(index.get(key));
+  return value === undefined ? null : openedValue(key, value, 'image', decodeImage);
+}
+
+/** The snapshot whose gaps are still being filled; null: the ledger is complete. */
+async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null> {
+  const value = await readingLedger(index.get(ORIGIN_KEY));
+  if (value === undefined) return null;
+  const origin = openedValue(ORIGIN_KEY, value, 'origin', decodeOrigin);
+  return origin.next === null ? null : origin;
+}
+
+/**
+ * The newest image of which the tree has everything: after a power cut the index may be ahead of it, or lack a write. What was synced
+ * last is whole in any case, and the log goes on from there.
+ * @throws LedgerDamagedError when an image or one of the youngest values is missing or damaged
+ */
+export async function usableImage(
+  { tree, index }: LedgerDatabases,
+  writes: WriteNumbers,
+): Promise<LedgerImage | null> {
+  const { hasGap } = writes;
+  const image = await readImage(index, IMAGE_KEY);
+  if (image === null) return null;
+  const origin = await unfilledOrigin(index);
+  if (hasGap) {
+    if (origin !== null) throw new MissingValueError('last write of the index');
+    const synced = await readImage(index, SYNCED_IMAGE_KEY);
+    if (synced !== null) await checkTreeEnd(tree, synced.size);
+    return synced;
+  }
+  if (origin !== null) {
+    // Nobody can tell what a power cut took from what is still to be fetched. Only the snapshot itself may be newer than
+    // what was synced: of the tree it needs nothing that was written with it.
+    const synced = await readImage(index, SYNCED_IMAGE_KEY);
+    return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : image;
+  }
+  try {
+    await checkTreeEnd(tree, image.size);
+    return image;
+  } catch (error) {
+    if (!(error instanceof MissingValueError)) throw error;
+    const synced = await readImage(index, SYNCED_IMAGE_KEY);
+    // It was never synced: nobody counts on any of it, and it begins anew.
+    if (synced === null) return null;
+    if (synced.appliedIndex >= image.appliedIndex) throw error;
+    await checkTreeEnd(tree, synced.size);
+    return synced;
+  }
+}
+
+async function checkTreeEnd(tree: KeyValueStore, size: number): Promise<void> {
+  for (let level = 0; level <= MAX_TILE_LEVEL; level++) {
+    await checkBackwards(tree, fullTiles(size, level), `tile ${level}/`, (index) => tileKey(level, index));
+  }
+  await checkBackwards(tree, fullTiles(size, 0), 'bundle ', bundleKey);
+}
+
+async function checkBackwards(
+  store: KeyValueStore,
+  count: number,
+  name: string,
+  keyOf: (index: number) => Uint8Array,
+): Promise<void> {
+  let bytes = 0;
+  for (let end = count; end > 0 && bytes < CHECKED_BYTES; end -= PAGE) {
+    const indexes = Array.from({ length: Math.min(PAGE, end) }, (_, i) => end - 1 - i);
+    const values = await readingLedger(store.getMany(indexes.map(keyOf)));
+    for (const [i, value] of values.entries()) {
+      const index = indexes[i] ?? 0;
+      if (value === undefined) throw new MissingValueError(`${name}${index}`);
+      requireSealed(keyOf(index), value, `${name}${index}`);
+      bytes += value.length;
+    }
+  }
+}
+
+/** Every seal, and that nothing is missing below the image. @throws LedgerDamagedError at the first damage */
+export async function verifyLedger(
+  { tree, index }: LedgerDatabases,
+  image: LedgerImage | null,
+): Promise<{ readonly values: number }> {
+  const whole = (await unfilledOrigin(index)) === null;
+  const counts = new Map<string, number>();
+  let values = 0;
+  const check = (key: Uint8Array, value: Uint8Array): void => {
+    requireSealed(key, value, `value under ${Buffer.from(key).toString('hex')}`);
+    values += 1;
+  };
+  await readingLedger(
+    tree.iterate({}, (key, value) => {
+      check(key, value);
+      const place = placeOf(key);
+      if (place === null || !whole) return true;
+      const next = counts.get(place.series) ?? 0;
+      if (place.index !== next) throw new MissingValueError(`${place.series}${next}`);
+      counts.set(place.series, next + 1);
+      return true;
+    }),
+  );
+  await readingLedger(
+    index.iterate({}, (key, value) => {
+      check(key, value);
+      return true;
+    }),
+  );
+  const size = whole ? (image?.size ?? 0) : 0;
+  const expect = (series: string, count: number): void => {
+    const found = counts.get(series) ?? 0;
+    if (found < count) throw new MissingValueError(`${series}${found}`);
+  };
+  expect('bundle ', fullTiles(size, 0));
+  for (let level = 0; level <= MAX_TILE_LEVEL; level++) expect(`tile ${level}/`, fullTiles(size, level));
+  return { values };
+}
+
+class MissingValueError extends LedgerDamagedError {
+  constructor(name: string) {
+    super(`the ledger's ${name} is missing`);
+  }
+}

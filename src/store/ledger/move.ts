@@ -1,0 +1,265 @@
+/**
+ * Copies the ledger of a stopped node into another engine, value by value, and puts it in place of the old one. Both engines must load.
+ *
+ * The copy is read back from the disk and compared before anything else changes. A process that is killed leaves the old ledger in force or
+ * the new one, and what is left over goes with the next start (./directory.ts).
+ *
+ * Where a ledger in that engine was left while its records are still fetched (./successor-ledger.ts), it may be the last one that has them
+ * all: then it is put in force again, and the unfinished one stands aside.
+ */
+
+import { createHash } from 'node:crypto';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { syncDirectory } from '../../files/atomic-file.js';
+import {
+  layoutOf,
+  ledgerDatabases,
+  readIdentity,
+  readVersion,
+  type DirectoryIdentity,
+  type DirectoryLayout,
+} from '../directory-files.js';
+import { locking, requireOwn } from '../directory-lock.js';
+import { engineAt, type DiskEngine } from '../engines/engine.js';
+import { isDiskFull, LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
+import { openGuard } from '../raft-log/guard.js';
+import { extentOf, withLedger, type LedgerExtent } from './idle-ledger.js';
+import { openKeyValueStore, within, type KeyValueStore, type Operation } from '../engines/kv.js';
+import {
+  createLedger,
+  discardLedger,
+  isDirectory,
+  ledgerBeside,
+  putAside,
+  requireRoom,
+  settleLedger,
+} from './directory.js';
+import { requireOpenable } from './trial.js';
+import { readingLedger, requireSealed } from './values.js';
+import { INCARNATION_KEY } from '../raft-log/outline.js';
+
+/** Bytes that are read, and then written, at once. */
+const PAGE_BYTES = 4 << 20;
+
+export interface MoveProgress {
+  /** Bytes that were read, and about how many there are to read. */
+  readonly done: number;
+  readonly total: number;
+}
+
+interface Copied {
+  readonly values: number;
+  readonly bytes: number;
+}
+
+export type Moved =
+  /** The ledger was in this engine already. */
+  | { readonly how: 'not' }
+  | ({ readonly how: 'copied'; readonly from: DiskEngine } & Copied)
+  /** The one that had been left in this engine is in force again. */
+  | { readonly how: 'returned'; readonly from: DiskEngine };
+
+/** @throws StoreError when the node runs, the ledger is damaged, or there is too little room: then nothing has changed */
+export async function moveLedger(
+  path: string,
+  to: DiskEngine,
+  progress: (progress: MoveProgress) => void,
+): Promise<Moved> {
+  const layout = layoutOf(path);
+  if ((await readVersion(layout)) !== 'complete') {
+    throw new StoreError(
+      'DIRECTORY_NOT_FOUND',
+      `${path} is not a complete data directory`,
+      'Correct `dataDirectory` in the configuration; a node that has never run has nothing to move',
+    );
+  }
+  const identity = await readIdentity(layout);
+  await requireOwn(layout);
+  const lock = await locking(layout, openKeyValueStore(await engineAt(to, layout.lock)));
+  try {
+    await settleLedger(layout, identity);
+    if (identity.engine === to) return { how: 'not' };
+    return (await mustReturn(layout, identity, to))
+      ? await returnTo(layout, identity, to)
+      : await exchange(layout, identity, to, progress);
+  } catch (error) {
+    if (error instanceof StoreError || !isDiskFull(error)) throw error;
+    throw new StorageFailedError('writing the new ledger failed', error);
+  } finally {
+    await lock.close();
+  }
+}
+
+type Extent = Pick<LedgerExtent, 'complete' | 'size'>;
+
+const holdsAllOf = (one: Extent, other: Extent): boolean => one.complete && one.size >= other.size;
+
+/** Whether a ledger that was left in this engine has records that the one in force lacks. @throws StoreError when each may lack some */
+async function mustReturn(
+  layout: DirectoryLayout,
+  { engine }: DirectoryIdentity,
+  to: DiskEngine,
+): Promise<boolean> {
+  const left = ledgerBeside(layout, to);
+  if (!(await isDirectory(left))) return false;
+  const own = await lookAt(layout.ledger, engine).catch((error: unknown): Extent => {
+    if (error instanceof LedgerDamagedError) return { complete: false, size: 0 };
+    throw error;
+  });
+  const other = await lookAt(left, to);
+  if (holdsAllOf(own, other)) return false;
+  if (other.complete) return true;
+  throw new StoreError(
+    'ENGINE_MISMATCH',
+    `neither the ledger in ${engine} nor ${left} is known to have all records; nothing has changed`,
+    `Start the node with \`store: { engine: ${engine} }\`, and wait until it no longer says CATCHING_UP: then the ledger can move`,
+  );
+}
+
+async function lookAt(location: string, engine: DiskEngine): Promise<Extent> {
+  await requireOpenable(location, engine);
+  return withLedger({ location, engine, readOnly: false }, extentOf);
+}
+
+/** Nothing is removed: the node does that once the ledger in force has everything. */
+async function returnTo(
+  layout: DirectoryLayout,
+  identity: DirectoryIdentity,
+  to: DiskEngine,
+): Promise<Moved> {
+  // It may be older than what was durable of the other one.
+  const guard = await openGuard(layout.guard, identity.incarnation, {
+    readOnly: false,
+    unreadable: () => undefined,
+  });
+  await guard.save({ ledgerIndex: 0 });
+  await guard.close();
+  await settleLedger(layout, await putAside(layout, identity, to));
+  return { how: 'returned', from: identity.engine };
+}
+
+async function exchange(
+  layout: DirectoryLayout,
+  identity: DirectoryIdentity,
+  to: DiskEngine,
+  progress: (progress: MoveProgress) => void,
+): Promise<Moved> {
+  const from = identity.engine;
+  const unfinished = `${layout.ledger}.new`;
+  await rm(unfinished, { recursive: true, force: true });
+  await requireOpenable(layout.ledger, from);
+  const total = await requireRoom(layout);
+  let copied: Copied;
+  try {
+    copied = await copyLedger(layout, identity, { to, total, place: unfinished }, progress);
+  } catch (error) {
+    // On a full disk the half of a copy would take the room that the node needs.
+    await rm(unfinished, { recursive: true, force: true });
+    throw error;
+  }
+  // What stands there has nothing that the copy lacks.
+  await discardLedger(layout, ledgerBeside(layout, to));
+  await rename(unfinished, ledgerBeside(layout, to));
+  await settleLedger(layout, await putAside(layout, identity, to));
+  await discardLedger(layout, ledgerBeside(layout, from));
+  return { how: 'copied', from, ...copied };
+}
+
+interface Copy {
+  readonly to: DiskEngine;
+  readonly place: string;
+  readonly total: number;
+}
+
+async function copyLedger(
+  layout: DirectoryLayout,
+  identity: DirectoryIdentity,
+  { to, place, total }: Copy,
+  progress: (progress: MoveProgress) => void,
+): Promise<Copied> {
+  await mkdir(place, { mode: 0o700 });
+  await createLedger(place, { ...identity, engine: to });
+  let [values, bytes, done] = [0, 0, 0];
+  // Everything is read twice: from the old ledger, and from the new one.
+  const count = (size: number): void => progress({ done: (done += size), total: Math.max(2 * total, done) });
+  const targets = ledgerDatabases(place);
+  for (const [at, location] of ledgerDatabases(layout.ledger).entries()) {
+    const target = await engineAt(to, targets[at] ?? '');
+    const source = await engineAt(identity.engine, location, 'beside');
+    const copying = within(source, (from) =>
+      within(target, (into) => copy(from, into, count), { readOnly: false }),
+    );
+    const read = await readingLedger(copying);
+    // By a handle that has written nothing of it: from the disk.
+    const written = await readingLedger(
+      within(target, (store) => readThrough(store, count), { readOnly: false }),
+    );
+    if (written.digest !== read.digest)
+      throw new LedgerDamagedError(`the copy of ${location} differs from it`);
+    values += read.values;
+    bytes += read.bytes;
+  }
+  await requireUsable(layout, identity, place, to);
+  for (const directory of [...targets, place, layout.path]) await syncDirectory(directory);
+  return { values, bytes };
+}
+
+interface Read {
+  readonly values: number;
+  readonly bytes: number;
+  /** Of all keys and values in their order. */
+  readonly digest: string;
+}
+
+async function copy(from: KeyValueStore, into: KeyValueStore, count: (bytes: number) => void): Promise<Read> {
+  const read = await readThrough(from, count, (page) => into.batch(page, false));
+  const owner = await from.get(INCARNATION_KEY);
+  if (owner === undefined) throw new LedgerDamagedError('the ledger has lost its first record');
+  // The same value again: what stands before it is durable with it.
+  await into.flush({ type: 'put', key: INCARNATION_KEY, value: owner });
+  return read;
+}
+
+/** Page by page, as a visitor cannot wait. @throws LedgerDamagedError at the first value that is not what was sealed */
+async function readThrough(
+  store: KeyValueStore,
+  count: (bytes: number) => void,
+  take: (page: readonly Operation[]) => Promise<void> = () => Promise.resolve(),
+): Promise<Read> {
+  const hash = createHash('sha256');
+  let [values, total] = [0, 0];
+  let next: Uint8Array = new Uint8Array(0);
+  for (;;) {
+    const page: Operation[] = [];
+    let bytes = 0;
+    await readingLedger(
+      store.iterate({ gte: next }, (key, value) => {
+        const name = Buffer.from(key).toString('hex');
+        requireSealed(key, value, `value under ${name}`);
+        hash.update(`${name} ${value.length} `).update(value);
+        page.push({ type: 'put', key: key.slice(), value: value.slice() });
+        bytes += key.length + value.length;
+        return bytes < PAGE_BYTES;
+      }),
+    );
+    const last = page.at(-1);
+    if (last === undefined) return { values, bytes: total, digest: hash.digest('hex') };
+    await take(page);
+    count(bytes);
+    values += page.length;
+    total += bytes;
+    next = Uint8Array.of(...last.key, 0);
+  }
+}
+
+/** As the next start will open it. @throws LedgerDamagedError */
+async function requireUsable(
+  layout: DirectoryLayout,
+  { incarnation }: DirectoryIdentity,
+  place: string,
+  to: DiskEngine,
+): Promise<void> {
+  const guard = await openGuard(layout.guard, incarnation, { readOnly: true, unreadable: () => undefined });
+  await guard.abandon();
+  await withLedger({ location: place, engine: to, readOnly: false, guard }, () => Promise.resolve());
+}

@@ -1,0 +1,314 @@
+/**
+ * The ledger on disk: what the audit log declares in src/audit/storage.ts, over two databases of its own: `tree` holds what is
+ * written once, `index` the rest (./values.ts). Writes are ordered but not synced: after a crash the ledger is replayed
+ * from the Raft log, from the newest image of which the tree has everything.
+ */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { LedgerImage, LedgerStore, LedgerWrites } from '../../audit/storage.js';
+import { TILE_WIDTH } from '../../audit/tiles.js';
+import type { DetachedBody } from '../../audit/types.js';
+import { LedgerDamagedError } from '../errors.js';
+import { Compression, stateFormatOf } from './compression.js';
+import { unsealBundle } from './full-bundle.js';
+import type { KeyValueStore, Operation } from '../engines/kv.js';
+import { usableImage, verifyLedger, type LedgerDatabases } from './check.js';
+import {
+  bodyKey,
+  bundleKey,
+  checkpointKey,
+  decodeBody,
+  decodeImage,
+  decodeOrigin,
+  decodeTile,
+  encodeImage,
+  IMAGE_KEY,
+  indexOperations,
+  KEPT_KEY,
+  LEDGER_PREFIXES,
+  markerKey,
+  openedValue,
+  ORIGIN_KEY,
+  putSealed,
+  readingLedger,
+  SYNCED_IMAGE_KEY,
+  tileKey,
+  treeOperations,
+  undamaged,
+} from './values.js';
+import { deliver } from '../promisify.js';
+import { SpareCheckpoints } from './spare-checkpoints.js';
+import { WriteNumbers } from './write-numbers.js';
+
+export interface OpenLedger extends LedgerStore {
+  /** Reads every value and looks for missing ones. @throws LedgerDamagedError at the first damage. */
+  verifyAll(): Promise<{ readonly values: number }>;
+  /** A full bundle as it is stored, for a thread that opens it itself (`storedBundle`); null: it is not there. */
+  storedBundle(index: number): Promise<Uint8Array | null>;
+}
+
+/** Remembers outside the database how far the ledger was durable. Implemented by ../raft-log/guard.ts. */
+export interface LedgerGuard {
+  readonly state: { readonly ledgerIndex: number };
+  note(change: { readonly ledgerIndex: number }): void;
+}
+
+/** Nothing is remembered, as for a ledger that is only looked at. */
+export const UNGUARDED: LedgerGuard = { state: { ledgerIndex: 0 }, note: () => undefined };
+
+/**
+ * @param raiseFormat has programs refuse the directory that do not read compressed bundles; null: none are written
+ * @throws LedgerDamagedError when the image is older than was durable, or it or a young value is missing or damaged
+ */
+export async function openLedgerStore(
+  databases: LedgerDatabases,
+  guard: LedgerGuard,
+  raiseFormat: (() => Promise<void>) | null = null,
+): Promise<OpenLedger> {
+  const writes = await WriteNumbers.of(databases.index);
+  const image = await usableImage(databases, writes);
+  const appliedIndex = image?.appliedIndex ?? 0;
+  const { ledgerIndex } = guard.state;
+  if (appliedIndex < ledgerIndex) {
+    throw new LedgerDamagedError(
+      `the ledger is at entry ${appliedIndex} of the log, but ${ledgerIndex} was durable`,
+    );
+  }
+  return new Ledger(databases, guard, image, writes, raiseFormat);
+}
+
+type EncodedImage = Pick<LedgerImage, 'appliedIndex' | 'size'> & {
+  readonly encoded: Uint8Array;
+  readonly stateFormat: number;
+};
+
+const encodedImage = (image: LedgerImage): EncodedImage => {
+  const { appliedIndex, size, state } = image;
+  return { appliedIndex, size, encoded: encodeImage(image), stateFormat: stateFormatOf(state) };
+};
+
+/** That of a large cluster takes long to make, to encode, to seal and to hand over: no heartbeat may wait for all of it. */
+async function sealedImage(key: Uint8Array, { encoded }: EncodedImage): Promise<Operation> {
+  await nextTurn();
+  const sealed = putSealed(key, encoded);
+  await nextTurn();
+  return sealed;
+}
+
+class Ledger implements OpenLedger {
+  readonly #tree: KeyValueStore;
+  readonly #index: KeyValueStore;
+  readonly #guard: LedgerGuard;
+  readonly #writes: WriteNumbers;
+  /** The newest one; null before the first. */
+  #image: EncodedImage | null;
+  /** Something may stand in the tree that is not durable: also what an earlier process has written. */
+  #treeUnsynced = true;
+  readonly #compression: Compression;
+  readonly #checkpoints = new SpareCheckpoints();
+  /** Writes go one after the other: what an image speaks of must be in the tree before it. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    { tree, index }: LedgerDatabases,
+    guard: LedgerGuard,
+    image: LedgerImage | null,
+    writes: WriteNumbers,
+    raiseFormat: (() => Promise<void>) | null,
+  ) {
+    this.#compression = new Compression(raiseFormat);
+    this.#writes = writes;
+    this.#tree = tree;
+    this.#index = index;
+    this.#guard = guard;
+    this.#image = image === null ? null : encodedImage(image);
+  }
+
+  readonly loadImage: LedgerStore['loadImage'] = (done) =>
+    deliver(
+      this.#inTurn(() => Promise.resolve(this.#decodedImage())),
+      done,
+    );
+
+  readonly loadOrigin: LedgerStore['loadOrigin'] = (done) =>
+    deliver(this.#get(this.#index, ORIGIN_KEY, 'origin', decodeOrigin), done);
+
+  readonly loadKept: LedgerStore['loadKept'] = (done) =>
+    deliver(
+      this.#get(this.#index, KEPT_KEY, 'kept snapshot', (payload) => payload),
+      done,
+    );
+
+  readonly write: LedgerStore['write'] = (writes, done) =>
+    deliver(
+      this.#inTurn(() => this.#write(writes)),
+      done,
+    );
+
+  readonly sync: LedgerStore['sync'] = (done) =>
+    deliver(
+      this.#inTurn(() => this.#sync()),
+      done,
+    );
+
+  readonly readBundle: LedgerStore['readBundle'] = (index, done) => deliver(this.#bundle(index), done);
+
+  readonly readTile: LedgerStore['readTile'] = (level, index, done) =>
+    deliver(this.#get(this.#tree, tileKey(level, index), `tile ${level}/${index}`, decodeTile), done);
+
+  readonly readBody: LedgerStore['readBody'] = (hash, done) =>
+    deliver(
+      this.#get(this.#index, bodyKey(hash), 'body', (payload) => decodeBody(hash, payload)),
+      done,
+    );
+
+  // In turn: "there are no more" is believed, and a body may still wait behind a sync though its record is in the tree.
+  readonly readBodies: LedgerStore['readBodies'] = (after, maxBytes, done) =>
+    deliver(
+      this.#inTurn(() => this.#bodies(after, maxBytes)),
+      done,
+    );
+
+  readonly readCheckpoint: LedgerStore['readCheckpoint'] = (size, done) =>
+    deliver(this.#checkpoint({ gte: checkpointKey(size) }), done);
+
+  readonly newestCheckpoint: LedgerStore['newestCheckpoint'] = (done) =>
+    deliver(this.#checkpoint({ gte: checkpointKey(0), reverse: true }), done);
+
+  verifyAll(): Promise<{ readonly values: number }> {
+    return verifyLedger({ tree: this.#tree, index: this.#index }, this.#decodedImage());
+  }
+
+  async storedBundle(index: number): Promise<Uint8Array | null> {
+    return (await readingLedger(this.#tree.get(bundleKey(index)))) ?? null;
+  }
+
+  #decodedImage(): LedgerImage | null {
+    return this.#image === null ? null : decodeImage(this.#image.encoded);
+  }
+
+  async #write(writes: LedgerWrites): Promise<void> {
+    if (writes.image !== undefined) await nextTurn();
+    const compress =
+      writes.bundles.length > 0 && (await this.#compression.isDue(this.#image?.stateFormat ?? 0));
+    const tree = await treeOperations(writes, compress);
+    const index = indexOperations(writes);
+    if (tree.length > 0) {
+      this.#treeUnsynced = true;
+      await this.#tree.batch(tree, false);
+    }
+    let image: EncodedImage | null = null;
+    if (writes.image !== undefined) {
+      image = encodedImage(writes.image);
+      index.push(await sealedImage(IMAGE_KEY, image));
+    }
+    if (index.length > 0) await this.#index.batch(await this.#numbered(index), false);
+    if (image !== null) this.#image = image;
+    if (writes.erased !== undefined) await this.#erase(writes.erased.map((hash) => bodyKey(hash)));
+    if (writes.oldCheckpoints === true) return;
+    for (const { size, note } of writes.checkpoints) this.#checkpoints.add(size, note, performance.now());
+  }
+
+  /**
+   * A database only notes that a key is gone; a compaction removes its value. LevelDB spares the last level, so the value must lie in
+   * another table than that note. The keys go in order: a process that was killed in between left the value of the last one that is gone.
+   */
+  async #erase(keys: readonly Uint8Array[]): Promise<void> {
+    const compact = (key: Uint8Array): Promise<void> =>
+      this.#index.compact({ gte: key, lt: Uint8Array.of(...key, 0) });
+    const values = await readingLedger(this.#index.getMany(keys));
+    const lastGone = keys.findLast((_, at) => values[at] === undefined);
+    if (lastGone !== undefined) await compact(lastGone);
+    for (const key of keys.filter((_, at) => values[at] !== undefined)) {
+      await compact(key);
+      await this.#index.batch(await this.#numbered([{ type: 'del', key }]), false);
+      await compact(key);
+    }
+  }
+
+  /** After a gap the first write says, too, from which image the node goes on: what is replayed from there takes its place. */
+  async #numbered(operations: readonly Operation[]): Promise<readonly Operation[]> {
+    if (!this.#writes.hasGap) return [...operations, ...this.#writes.next()];
+    this.#writes.forgetGap();
+    const image: Operation =
+      this.#image === null ? { type: 'del', key: IMAGE_KEY } : await sealedImage(IMAGE_KEY, this.#image);
+    return [image, ...operations, ...this.#writes.next()];
+  }
+
+  /** The tree first: once its end is durable, so may be the image that speaks of it. */
+  async #sync(): Promise<void> {
+    const image = this.#image;
+    if (this.#treeUnsynced) {
+      const end = Math.floor((image?.size ?? 0) / TILE_WIDTH);
+      await this.#tree.flush(putSealed(markerKey(end), new Uint8Array()));
+      this.#treeUnsynced = false;
+    }
+    if (image !== null) {
+      const synced = await sealedImage(SYNCED_IMAGE_KEY, image);
+      const spare = this.#checkpoints
+        .take(image.size)
+        .map((size): Operation => ({ type: 'del', key: checkpointKey(size) }));
+      await this.#index.batch(await this.#numbered([synced, ...spare]), false);
+    }
+    await this.#index.flush(this.#writes.syncMarker());
+    if (image !== null && image.appliedIndex > this.#guard.state.ledgerIndex) {
+      this.#guard.note({ ledgerIndex: image.appliedIndex });
+    }
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const running = this.#last.then(work);
+    this.#last = running.catch(() => undefined);
+    return running;
+  }
+
+  async #bundle(index: number): Promise<readonly Uint8Array[] | null> {
+    const key = bundleKey(index);
+    const value = await readingLedger(this.#tree.get(key));
+    return value === undefined ? null : undamaged(unsealBundle(key, value), `bundle ${index}`);
+  }
+
+  async #get<T>(
+    store: KeyValueStore,
+    key: Uint8Array,
+    name: string,
+    decode: (payload: Uint8Array) => T | null,
+  ): Promise<T | null> {
+    const value = await readingLedger(store.get(key));
+    return value === undefined ? null : openedValue(key, value, name, decode);
+  }
+
+  async #bodies(after: Uint8Array, maxBytes: number): Promise<readonly DetachedBody[]> {
+    const found: DetachedBody[] = [];
+    let bytes = 0;
+    // The shortest key above that of `after`.
+    const gte = Uint8Array.of(...bodyKey(after), 0);
+    await readingLedger(
+      this.#index.iterate({ gte, lt: Uint8Array.of(LEDGER_PREFIXES.body + 1) }, (key, value) => {
+        const hash = key.slice(1);
+        const body = openedValue(key, value, 'body', (payload) => decodeBody(hash, payload));
+        bytes += body.bytes.length;
+        if (found.length > 0 && bytes > maxBytes) return false;
+        found.push({ hash, salt: body.salt.slice(), bytes: body.bytes.slice() });
+        return true;
+      }),
+    );
+    return found;
+  }
+
+  /** The first checkpoint in the range, in its direction. */
+  async #checkpoint(range: {
+    readonly gte: Uint8Array;
+    readonly reverse?: boolean;
+  }): Promise<Uint8Array | null> {
+    let note: Uint8Array | null = null;
+    const all = { lt: Uint8Array.of(LEDGER_PREFIXES.checkpoint + 1), limit: 1 };
+    await readingLedger(
+      this.#index.iterate({ ...all, ...range }, (key, value) => {
+        note = openedValue(key, value, 'checkpoint', (payload) => payload);
+        return false;
+      }),
+    );
+    return note;
+  }
+}

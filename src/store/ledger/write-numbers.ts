@@ -1,0 +1,111 @@
+/**
+ * Both engines can open with a range of writes missing in the middle: after a flipped bit in a write-ahead file, or a power cut that took
+ * the end of the older of two. What the ledger's tree must hold follows from its size; how many bodies and checkpoints its index must hold
+ * is known nowhere. So every write to the index is numbered, and the last numbers are kept, more than the write-ahead files can hold: a
+ * missing number is a missing write.
+ */
+
+import { LedgerDamagedError } from '../errors.js';
+import type { KeyValueStore, Operation } from '../engines/kv.js';
+import { openedValue, putSealed, readingLedger, SYNC_KEY } from './values.js';
+import { readUint53, writeUint53 } from '../raft-log/block.js';
+
+const PREFIX = 0x57; // W
+/** A write has some 600 bytes at least, and three memtables of 4 MiB may be unflushed. */
+const KEPT = 32_768;
+/** Old numbers are removed so many at a time. */
+const AT_ONCE = 4_096;
+
+function numberKey(number: number): Uint8Array {
+  const key = Buffer.alloc(9);
+  key[0] = PREFIX;
+  writeUint53(key, number, 1);
+  return key;
+}
+
+function payloadOf(number: number): Uint8Array {
+  const payload = Buffer.alloc(8);
+  writeUint53(payload, number, 0);
+  return payload;
+}
+
+function numberIn(bytes: Uint8Array, at = 0): number {
+  return readUint53(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength), at);
+}
+
+/** The first number that should be there and is not; null: none. */
+function missingIn(found: readonly number[], first: number, synced: number): number | null {
+  const kept = found.filter((number) => number >= first);
+  const gap = kept.findIndex((number, i) => number !== first + i);
+  const missing = first + (gap === -1 ? kept.length : gap);
+  return gap === -1 && missing > synced ? null : missing;
+}
+
+export class WriteNumbers {
+  /** The oldest number that is kept; each write says it. */
+  #first: number;
+  #last: number;
+  #hasGap: boolean;
+  /** On disk, to be removed with the next write. */
+  #outdated: readonly number[] = [];
+
+  private constructor(found: readonly number[], first: number, hasGap: boolean) {
+    this.#first = first;
+    this.#last = found.at(-1) ?? 0;
+    this.#hasGap = hasGap;
+    if (hasGap) this.#outdated = found;
+  }
+
+  /** @throws LedgerDamagedError when a write is missing that was synced */
+  static async of(index: KeyValueStore): Promise<WriteNumbers> {
+    const found: number[] = [];
+    let first = 1;
+    const range = { gte: Uint8Array.of(PREFIX), lt: Uint8Array.of(PREFIX + 1) };
+    await readingLedger(
+      index.iterate(range, (key, value) => {
+        found.push(numberIn(key, 1));
+        first = openedValue(key, value, 'number of a write', (payload) => numberIn(payload));
+        return true;
+      }),
+    );
+    const marker = await readingLedger(index.get(SYNC_KEY));
+    // One of before the numbers is empty.
+    const read = (payload: Uint8Array): number => (payload.length === 8 ? numberIn(payload) : 0);
+    const synced = marker === undefined ? 0 : openedValue(SYNC_KEY, marker, 'marker of the last sync', read);
+    const missing = missingIn(found, first, synced);
+    if (missing !== null && missing <= synced)
+      throw new LedgerDamagedError(`write ${missing} of the ledger's index is missing`);
+    return new WriteNumbers(found, first, missing !== null);
+  }
+
+  /** A write is missing that was never synced, and perhaps others that came after it. */
+  get hasGap(): boolean {
+    return this.#hasGap;
+  }
+
+  /** The missing writes will be replayed: from the next write on their numbers are not expected any more. */
+  forgetGap(): void {
+    this.#hasGap = false;
+    this.#first = this.#last + 1;
+  }
+
+  /** What the next write must say beside its own. */
+  next(): readonly Operation[] {
+    this.#last += 1;
+    const outdated = [...this.#outdated];
+    this.#outdated = [];
+    if (this.#last - this.#first >= KEPT + AT_ONCE) {
+      for (let i = 0; i < AT_ONCE; i++) outdated.push(this.#first + i);
+      this.#first += AT_ONCE;
+    }
+    return [
+      ...outdated.map((number): Operation => ({ type: 'del', key: numberKey(number) })),
+      putSealed(numberKey(this.#last), payloadOf(this.#first)),
+    ];
+  }
+
+  /** Written to sync all that stands before it. */
+  syncMarker(): Operation {
+    return putSealed(SYNC_KEY, payloadOf(this.#last));
+  }
+}

@@ -1,0 +1,254 @@
+/**
+ * What the log database holds beside its blocks, and how the log is walked.
+ *
+ *   'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → incarnation
+ *   'F' → where the log begins, once it was trimmed (./trim.ts)
+ *
+ * A start walks only the log's end. The journal tells of every block that is missing (../journal/journal.ts); what stands in the last
+ * `WALKED_BYTES` is looked at as well, because a disk that loses power may not have kept what it said it had. Older blocks are checked
+ * whenever they are read, and all together by `verifyAll`. Where each term began before the walk, the outline says.
+ */
+
+import type { Entry, HardState, LogIndex, NodeId, Term } from '../../raft/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { encode } from '../../base/cbor.js';
+import { decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { LogDamagedError, StoreError, messageOf } from '../errors.js';
+import type { KeyValueStore } from '../engines/kv.js';
+import { decodeBlock, writeUint53, type Block } from './block.js';
+import { seal, unseal } from '../sealed-value.js';
+
+export const WALKED_BYTES = 12 << 20;
+
+export const HARD_STATE_KEY: Uint8Array = Uint8Array.of(0x48); // H
+export const OUTLINE_KEY: Uint8Array = Uint8Array.of(0x4f); // O
+export const INCARNATION_KEY: Uint8Array = Uint8Array.of(0x4e); // N
+const BLOCK_PREFIX = 0x6c; // l
+
+/** The key of the block that begins at `index`. */
+export function blockKey(index: number): Uint8Array {
+  const key = Buffer.allocUnsafe(9);
+  key[0] = BLOCK_PREFIX;
+  writeUint53(key, index, 1);
+  return key;
+}
+
+/** After every block key. */
+export const BLOCKS_END: Uint8Array = Uint8Array.of(BLOCK_PREFIX + 1);
+
+export interface TermRun {
+  readonly firstIndex: LogIndex;
+  readonly term: Term;
+}
+
+/** A place where a walk may begin: a block starts here, and this is the hash of the one before it. */
+export interface Boundary {
+  readonly index: LogIndex;
+  readonly previousHash: Uint8Array;
+}
+
+/** Written in one batch with the first entry of a term, and when entries are removed. */
+export interface Outline {
+  readonly termRuns: readonly TermRun[];
+}
+
+export const EMPTY_OUTLINE: Outline = { termRuns: [] };
+
+export function encodeOutline({ termRuns }: Outline): Uint8Array {
+  const runs = termRuns.map(({ firstIndex, term }) => ({ first: firstIndex, term }));
+  return seal(OUTLINE_KEY, encode({ v: 1, runs }));
+}
+
+export function encodeHardState({ term, vote, commit }: HardState): Uint8Array {
+  return seal(HARD_STATE_KEY, encode({ v: 1, term, vote: vote ?? undefined, commit }));
+}
+
+/** @throws LogDamagedError when it is missing or damaged: a node without it has forgotten its vote. */
+export const readHardState = (store: KeyValueStore): Promise<HardState> =>
+  required(store, HARD_STATE_KEY, 'hard state', (reader) => ({
+    term: reader.uint('term') as Term,
+    vote: (reader.optionalText('vote') ?? null) as NodeId | null,
+    commit: reader.uint('commit') as LogIndex,
+  }));
+
+/** @throws LogDamagedError when it is missing or damaged. */
+export const readOutline = (store: KeyValueStore): Promise<Outline> =>
+  required(store, OUTLINE_KEY, 'outline', (reader) => ({
+    termRuns: reader.maps('runs', (run) => ({
+      firstIndex: run.uint('first') as LogIndex,
+      term: run.uint('term') as Term,
+    })),
+  }));
+
+async function required<T>(...question: Parameters<typeof readRecord<T>>): Promise<T> {
+  const found = await readRecord(...question);
+  if (found === null) throw new LogDamagedError('LOG_VOTE_LOST', `the log has no ${question[2]}`);
+  return found;
+}
+
+/** What the log keeps beside its blocks: sealed maps of version 1. Null: there is none. @throws LogDamagedError when it is damaged */
+export async function readRecord<T>(
+  store: KeyValueStore,
+  key: Uint8Array,
+  name: string,
+  read: (reader: CborReader) => T,
+): Promise<T | null> {
+  const value = await reading(store.get(key));
+  if (value === undefined) return null;
+  const payload = unseal(key, value);
+  if (payload === null) throw new LogDamagedError('LOG_RECORD_DAMAGED', `the log's ${name} is damaged`);
+  return decodeMap(payload, name, (reader) => {
+    const version = reader.uint('v');
+    if (version === 1) return read(reader);
+    throw new LogDamagedError('LOG_RECORD_DAMAGED', `the log's ${name} has unknown version ${version}`);
+  });
+}
+
+/** A database that cannot read back what it was given is damage of the log. */
+export async function reading<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof StoreError && error.code !== 'STORAGE_READ_FAILED') throw error;
+    throw new LogDamagedError('LOG_RECORD_DAMAGED', messageOf(error), error);
+  }
+}
+
+/** Where the log ends: what the next block is chained to. */
+export interface LogEnd {
+  readonly lastIndex: LogIndex;
+  readonly lastTerm: Term;
+  readonly lastHash: Uint8Array;
+}
+
+export interface Walked extends LogEnd {
+  readonly termRuns: readonly TermRun[];
+}
+
+/** Where a start begins to walk: `WALKED_BYTES` before the end, or at the `first` block, right after what was trimmed. */
+export async function startOfEnd(store: KeyValueStore, first: Boundary): Promise<Boundary> {
+  let bytes = 0;
+  let start = first;
+  await reading(
+    store.iterate({ gte: blockKey(first.index), lt: BLOCKS_END, reverse: true }, (_key, value) => {
+      bytes += value.length;
+      if (bytes < WALKED_BYTES) return true;
+      // A damaged one is met again by the walk that begins further back.
+      const block = decodeBlock(value);
+      if (block === null) return true;
+      start = { index: block.firstIndex, previousHash: block.previousHash.slice() };
+      return false;
+    }),
+  );
+  return start;
+}
+
+/**
+ * Walks every block from `start` to the log's end; each must continue the one before.
+ * @throws LogDamagedError at the first that does not, and when the log ends before a term that the outline knows
+ */
+export async function walk(store: KeyValueStore, start: Boundary, outline: Outline): Promise<Walked> {
+  const termRuns = outline.termRuns.filter((run) => run.firstIndex < start.index);
+  let lastHash = start.previousHash;
+  let nextIndex: number = start.index;
+  let lastTerm = termRuns.at(-1)?.term ?? (0 as Term);
+  await reading(
+    store.iterate({ gte: blockKey(start.index), lt: BLOCKS_END }, (key, value) => {
+      const block = continued(key, value, nextIndex, lastHash);
+      for (const entry of block.entries) {
+        if (entry.term < lastTerm) throw hole(`entry ${entry.index} goes back to term ${entry.term}`);
+        if (entry.term !== lastTerm || termRuns.length === 0)
+          termRuns.push({ firstIndex: entry.index, term: entry.term });
+        lastTerm = entry.term;
+      }
+      nextIndex += block.entries.length;
+      lastHash = block.hash.slice();
+      return true;
+    }),
+  );
+  // A term's first entry is written in one batch with the outline: one without the other is a loss.
+  if ((outline.termRuns.at(-1)?.firstIndex ?? 0) >= nextIndex) {
+    throw new LogDamagedError('LOG_TAIL_LOST', `the log ends at ${nextIndex - 1}, before its own outline`);
+  }
+  return { lastIndex: (nextIndex - 1) as LogIndex, lastTerm, lastHash, termRuns };
+}
+
+function continued(key: Uint8Array, value: Uint8Array, nextIndex: number, lastHash: Uint8Array): Block {
+  const block = decodeBlock(value);
+  if (block === null) {
+    throw new LogDamagedError('LOG_RECORD_DAMAGED', `the block at or after entry ${nextIndex} is damaged`);
+  }
+  if (block.firstIndex !== nextIndex || !equalBytes(key, blockKey(block.firstIndex))) {
+    throw hole(`after entry ${nextIndex - 1} the log continues at ${block.firstIndex}`);
+  }
+  if (!equalBytes(block.previousHash, lastHash)) {
+    throw hole(`the block at entry ${nextIndex} does not continue the one before it`);
+  }
+  return block;
+}
+
+/**
+ * The block that holds `index`.
+ * @throws LogDamagedError when there is none, or it is damaged.
+ */
+export async function blockHolding(store: KeyValueStore, index: number): Promise<Block> {
+  let found: Block | null = null;
+  await reading(
+    store.iterate({ gte: blockKey(0), lt: blockKey(index + 1), reverse: true, limit: 1 }, (_key, value) => {
+      found = decodeBlock(value);
+      if (found === null) {
+        throw new LogDamagedError('LOG_RECORD_DAMAGED', `the block that holds entry ${index} is damaged`);
+      }
+      return false;
+    }),
+  );
+  const block = found as Block | null;
+  if (block === null || index >= block.firstIndex + block.entries.length || index < block.firstIndex) {
+    throw hole(`entry ${index} is missing`);
+  }
+  return block;
+}
+
+/** Blocks from the one that begins at `from`, contiguous, until `visit` returns false or `to` is passed. */
+export async function blocksFrom(
+  store: KeyValueStore,
+  from: number,
+  to: number,
+  visit: (block: Block) => boolean,
+): Promise<void> {
+  const progress = { next: from, wanted: true };
+  await reading(
+    store.iterate({ gte: blockKey(from), lt: blockKey(to + 1) }, (_key, value) => {
+      const block = decodeBlock(value);
+      if (block === null) {
+        throw new LogDamagedError('LOG_RECORD_DAMAGED', `the block at entry ${progress.next} is damaged`);
+      }
+      if (block.firstIndex !== progress.next) throw hole(`entry ${progress.next} is missing`);
+      progress.next += block.entries.length;
+      progress.wanted = visit(block);
+      return progress.wanted;
+    }),
+  );
+  if (progress.wanted && progress.next <= to) throw hole(`entry ${progress.next} is missing`);
+}
+
+/** @throws LogDamagedError when the database itself says that something is missing */
+export function refuseLoss({ loss }: KeyValueStore): void {
+  if (loss !== null) throw hole(loss.what);
+}
+
+export function hole(what: string): LogDamagedError {
+  return new LogDamagedError('LOG_HOLE', what);
+}
+
+/** `runs` after `entries` have been appended to a log that ended in `lastTerm`. */
+export function extendRuns(runs: readonly TermRun[], entries: readonly Entry[]): readonly TermRun[] {
+  let last = runs.at(-1)?.term; // none: the first entry begins a run
+  const added: TermRun[] = [];
+  for (const { index, term } of entries) {
+    if (term === last) continue;
+    added.push({ firstIndex: index, term });
+    last = term;
+  }
+  return added.length === 0 ? runs : [...runs, ...added];
+}

@@ -1,0 +1,265 @@
+/**
+ * Answers the auditor's question offline: is this certificate what the authority committed? Three things must hold. The
+ * statement is signed by the node that it names, under the cluster's root. The receipt proves that its two records are
+ * in a published checkpoint. Records, statement and receipt are about the same audit.
+ *
+ * Trust comes only from the genesis (or a policy that the verifier was given). Nothing in certificate or receipt can
+ * widen it.
+ */
+
+import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import {
+  readCertificateRecord,
+  readMeasurementRecord,
+  type AuditSubject,
+  type MeasurementRecord,
+  type RecordedJudgement,
+} from '../log/audit-records.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
+import type { Checkpoint, CheckpointLines } from '../log/checkpoint.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { isBackdated, isDatedAhead } from './dating.js';
+import type { Genesis } from '../genesis.js';
+import { membershipTrust, type MembershipTrust, type RecoveredBoundary } from '../members/membership-chain.js';
+import { policyOfMembership } from '../members/membership.js';
+import { leafHash } from '../log/merkle.js';
+import { verifyReceipt, type ReceiptBundle, type ReceiptReason } from '../log/receipt.js';
+import {
+  verifyStatement,
+  type StatementRefusalCode,
+  type StatementTrust,
+  type VerifiedStatement,
+} from './signed-statement.js';
+import type { TimeAuditStatement } from './statement.js';
+
+/** What the verifier trusts. `trustOfGenesis` makes it. */
+export interface BundleTrust extends StatementTrust {
+  readonly clusterId: string;
+  readonly policy: CheckpointPolicy;
+  /** Needed to follow changes of the members; without it, only checkpoints signed under `policy` are accepted. */
+  readonly membership?: MembershipTrust;
+}
+
+/**
+ * The trust that follows from a genesis.
+ * @param genesis as returned by `verifyGenesis`
+ * @param at when given, certificates must be valid as evidence at this instant, TAI ns
+ */
+export function trustOfGenesis(genesis: Genesis, at?: TaiNs): BundleTrust {
+  const { clusterId, trustAnchors } = genesis;
+  const membership = membershipTrust(genesis);
+  const policy = policyOfMembership(membership.first);
+  return { clusterId, policy, membership, trustAnchors, ...(at === undefined ? {} : { at }) };
+}
+
+export type BundleRefusalCode =
+  | StatementRefusalCode
+  | 'RECEIPT_MISSING'
+  | 'RECEIPT_UNREADABLE'
+  | 'RECEIPT_OF_ANOTHER_CERTIFICATE'
+  | 'NOT_IN_LOG'
+  | 'CHECKPOINT_MALFORMED'
+  | 'CHECKPOINT_FORGED'
+  | 'OTHER_LOG'
+  | 'OTHER_MEMBERS'
+  | 'MEMBERS_NOT_PROVEN'
+  | 'BELOW_QUORUM'
+  | 'BELOW_SITES'
+  | 'NO_INDEPENDENT_TIME'
+  | 'OTHER_MEASUREMENT'
+  | 'OTHER_ISSUANCE'
+  | 'OTHER_POLICY'
+  | 'DATE_CONTRADICTED';
+
+export interface BundleRefusal {
+  readonly ok: false;
+  /** Every reason found, the most fundamental first (docs/formats.md, "A certificate with its receipt"). */
+  readonly codes: readonly BundleRefusalCode[];
+  readonly message: string;
+}
+
+export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {
+  readonly ok: true;
+  readonly receipt: ReceiptBundle;
+  readonly checkpoint: Checkpoint;
+  readonly lines: CheckpointLines;
+  /** Recoveries after the loss of a majority, between genesis and checkpoint, oldest first. Show them to the reader. */
+  readonly recoveries: readonly RecoveredBoundary[];
+}
+
+export type BundleVerification = VerifiedBundle | BundleRefusal;
+
+/**
+ * Verifies a certificate with its receipt.
+ * @param certificate DER of CMS SignedData; null to take the one in the receipt
+ * @param receipt the receipt bundle; null is refused, because nothing then shows that the certificate was committed
+ * @returns the statement with its evidence, or the reasons for refusal; never throws, whatever the bytes
+ */
+export function verifyCertificateBundle(
+  certificate: Uint8Array | null,
+  receipt: Uint8Array | null,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): BundleVerification {
+  const { policy, membership } = trust;
+  const receiptTrust = { policy, verifier, ...(membership === undefined ? {} : { membership }) };
+  const first = verifyReceipt(receipt, receiptTrust);
+  if (!first.ok) return fromReceipt(first.reasons, first.detail);
+  const { bundle } = first;
+  if (certificate && !equalBytes(certificate, bundle.certificate)) {
+    return refuse([
+      ['RECEIPT_OF_ANOTHER_CERTIFICATE', 'the receipt is of another certificate; ask for the right one'],
+    ]);
+  }
+  const statement = verifyStatement(bundle.certificate, trust, verifier);
+  if (!statement.ok) return refuse([[statement.code, statement.message]]);
+  // The second time with the name of the measuring node, whose own time-stamp does not count. Only the statement has told it.
+  const measurer = statement.statement.auditor.node;
+  const verdict = verifyReceipt(receipt, receiptTrust, measurer);
+  if (!verdict.ok) return fromReceipt(verdict.reasons, verdict.detail);
+  const { checkpoint, lines, recoveries } = verdict;
+  const contradictions = [
+    ...bindingFaults(statement, bundle),
+    ...datingFaults(statement.statement, bundle, lines),
+  ];
+  if (contradictions.length > 0) return refuse(contradictions);
+  return { ...statement, receipt: bundle, checkpoint, lines, recoveries };
+}
+
+type Fault = readonly [code: BundleRefusalCode, message: string];
+
+/** Where statement, records and receipt are not about the same audit. */
+function bindingFaults({ statement, signer }: VerifiedStatement, bundle: ReceiptBundle): readonly Fault[] {
+  const { measurement, issuance } = bundle;
+  const measured = readMeasurementRecord(measurement.leaf);
+  const issued = readCertificateRecord(issuance.leaf);
+  const checks: readonly (readonly [holds: boolean, ...fault: Fault])[] = [
+    [
+      statement.serial === measurement.index,
+      'OTHER_MEASUREMENT',
+      `the serial number ${statement.serial} is not the position ${measurement.index} of the measurement record`,
+    ],
+    [
+      equalBytes(leafHash(measurement.leaf), statement.measurementLeafHash),
+      'OTHER_MEASUREMENT',
+      'the certificate was made from another measurement record',
+    ],
+    [
+      measured !== null && sameSubject(measured, statement),
+      'OTHER_MEASUREMENT',
+      'the measurement record is of another device, audit or node',
+    ],
+    [
+      measured !== null && sameNumbers(measured.judgement, statement),
+      'OTHER_MEASUREMENT',
+      'the certificate states other numbers than the measurement record',
+    ],
+    [
+      measured !== null && sameWitnesses(measured, statement),
+      'OTHER_MEASUREMENT',
+      'the certificate says otherwise than the measurement record what other nodes and monitors said of the clock',
+    ],
+    [
+      issued !== null && equalBytes(issued.der, bundle.certificate),
+      'OTHER_ISSUANCE',
+      'the issuance record is not that of this certificate',
+    ],
+    [
+      issued !== null && sameSubject(issued, statement) && issued.measurement === measurement.index,
+      'OTHER_ISSUANCE',
+      'the issuance record is of another device, audit, node or measurement',
+    ],
+    [
+      issuance.index > measurement.index,
+      'OTHER_ISSUANCE',
+      'the certificate was issued before it was measured',
+    ],
+    [
+      bundle.policyVersion === statement.policy.version &&
+        (measured === null || measured.policyVersion === statement.policy.version),
+      'OTHER_POLICY',
+      `the certificate names policy version ${statement.policy.version}, receipt or record another`,
+    ],
+    [
+      bundle.chain.length === 0 || equalBytes(bundle.chain[0] ?? new Uint8Array(0), signer.der),
+      'RECEIPT_OF_ANOTHER_CERTIFICATE',
+      'the chain in the receipt is not that of the certificate’s signer',
+    ],
+  ];
+  return checks.filter(([holds]) => !holds).map(([, ...fault]) => fault);
+}
+
+/** Where the clocks of other nodes contradict the date that the measuring node states. */
+function datingFaults(
+  { measuredAt, auditor }: TimeAuditStatement,
+  { measurement }: ReceiptBundle,
+  { timestamped }: CheckpointLines,
+): readonly Fault[] {
+  // A node stamps only records that it has, so the latest stamp bounds the date, even if one of the clocks is slow.
+  // There is one: the receipt was verified to have a stamp of another node.
+  const stamp = Math.max(
+    ...timestamped.filter(({ node }) => node !== auditor.node).map(({ seconds }) => seconds),
+  );
+  const seen = taiFromPosixNs(BigInt(stamp) * NS_PER_S, builtinLeapTable);
+  const recorded = readMeasurementRecord(measurement.leaf)?.time ?? null;
+  if (isDatedAhead(measuredAt, seen)) {
+    return [['DATE_CONTRADICTED', 'it is dated later than another node had it in the log']];
+  }
+  if (recorded !== null && isBackdated(measuredAt, recorded, seen)) {
+    return [['DATE_CONTRADICTED', 'it is dated long before its measurement was recorded']];
+  }
+  return [];
+}
+
+const sameSubject = (record: AuditSubject, { audited, auditor, sequence }: TimeAuditStatement): boolean =>
+  record.device === audited.device && record.node === auditor.node && record.sequence === sequence;
+
+const sameNumbers = (judged: RecordedJudgement, { verdict, result, legs }: TimeAuditStatement): boolean =>
+  judged.verdict === verdict &&
+  judged.low === result.low &&
+  judged.high === result.high &&
+  judged.tsaLow === legs.tsaMinusTaa.low &&
+  judged.tsaHigh === legs.tsaMinusTaa.high &&
+  judged.delay === legs.tsaMinusTaa.delay;
+
+const sameWitnesses = (
+  { peers, anomaly }: MeasurementRecord,
+  { confirmation }: TimeAuditStatement,
+): boolean => confirmation === null || (confirmation.peers === peers && confirmation.anomaly === anomaly);
+
+/** Whether a certificate says of an audit what its measurement record says. */
+export const statesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
+  sameSubject(measured, statement) &&
+  sameNumbers(measured.judgement, statement) &&
+  sameWitnesses(measured, statement) &&
+  measured.policyVersion === statement.policy.version;
+
+const receiptCodes: Readonly<Record<ReceiptReason, BundleRefusalCode>> = {
+  missing: 'RECEIPT_MISSING',
+  unreadable: 'RECEIPT_UNREADABLE',
+  badProof: 'NOT_IN_LOG',
+  malformed: 'CHECKPOINT_MALFORMED',
+  otherLog: 'OTHER_LOG',
+  otherMembership: 'OTHER_MEMBERS',
+  badMembers: 'MEMBERS_NOT_PROVEN',
+  badSignature: 'CHECKPOINT_FORGED',
+  belowQuorum: 'BELOW_QUORUM',
+  belowSites: 'BELOW_SITES',
+  noIndependentTime: 'NO_INDEPENDENT_TIME',
+};
+
+export const fromReceipt = (reasons: readonly ReceiptReason[], message: string): BundleRefusal => ({
+  ok: false,
+  codes: reasons.map((reason) => receiptCodes[reason]),
+  message,
+});
+
+function refuse(faults: readonly Fault[]): BundleRefusal {
+  return {
+    ok: false,
+    codes: [...new Set(faults.map(([code]) => code))],
+    message: faults.map(([, message]) => message).join('; '),
+  };
+}

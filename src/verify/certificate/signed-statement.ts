@@ -1,0 +1,256 @@
+/**
+ * Time-audit statements with their signature. Signing has one step before and one after the use of the issuing key;
+ * both are pure, so that every node builds the same bytes from the same facts, and the same CMS from the same
+ * signature.
+ */
+
+import type { TaiNs } from '../../time/types.js';
+import { posixSeconds } from '../../base/calendar.js';
+import {
+  CmsError,
+  assembleSignedData,
+  lastOctets,
+  readSignedData,
+  requireSignature,
+  signedAttributes,
+  type SignedData,
+} from './cms.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { isMislabelled } from './dating.js';
+import { DerError } from '../../base/der.js';
+import { equalBytes } from '../../base/bytes.js';
+import { formatIdentity } from '../identity.js';
+import { taaOids } from '../../base/oids.js';
+import {
+  StatementError,
+  decodeStatement,
+  type StatementErrorCode,
+  type TimeAuditStatement,
+} from './statement.js';
+import {
+  CertificateError,
+  checkChain,
+  keyAlgorithm,
+  parseCertificate,
+  type Certificate,
+  type CertificateRefusal,
+} from '../../base/x509.js';
+
+/** By the array that holds them: a node uses the few issuing certificates of its cluster for every audit. */
+const parsed = new WeakMap<Uint8Array, Certificate>();
+
+/** As `parseCertificate`, for bytes that are kept and never changed. @throws CertificateError */
+export function keptCertificate(der: Uint8Array): Certificate {
+  let certificate = parsed.get(der);
+  if (certificate === undefined) parsed.set(der, (certificate = parseCertificate(der)));
+  return certificate;
+}
+
+/**
+ * The bytes that the issuing key signs.
+ * @throws CertificateError, or AlgorithmNotAllowedError if the certificate's key may not sign statements
+ */
+export function statementToBeSigned(statementDer: Uint8Array, signerCertificate: Uint8Array): Uint8Array {
+  return signedAttributes(taaOids.timeAuditStatement, statementDer, keptCertificate(signerCertificate));
+}
+
+/** CMS SignedData over the statement; `authorities` are the certificates between the signer and the root. */
+export function assembleStatement(
+  statementDer: Uint8Array,
+  signerCertificate: Uint8Array,
+  signature: Uint8Array,
+  authorities: readonly Uint8Array[] = [],
+): Uint8Array {
+  return assembleSignedData({
+    contentType: taaOids.timeAuditStatement,
+    content: statementDer,
+    signer: keptCertificate(signerCertificate),
+    authorities: authorities.map(parseCertificate),
+    signature,
+  });
+}
+
+export type StatementRefusalCode =
+  | CmsError['code']
+  | StatementErrorCode
+  | CertificateRefusal
+  | 'WRONG_CONTENT'
+  | 'WRONG_SIGNER'
+  | 'OUTSIDE_VALIDITY';
+
+export interface StatementRefusal {
+  readonly ok: false;
+  readonly code: StatementRefusalCode;
+  /** A sentence with the remedy. */
+  readonly message: string;
+}
+
+export interface VerifiedStatement {
+  readonly ok: true;
+  readonly statement: TimeAuditStatement;
+  /** The statement's DER, as it was signed. */
+  readonly content: Uint8Array;
+  readonly signer: Certificate;
+  /** Signer first, trust anchor last. */
+  readonly path: readonly Certificate[];
+}
+
+export type StatementVerification = VerifiedStatement | StatementRefusal;
+
+export interface StatementTrust {
+  /** DER root certificates. */
+  readonly trustAnchors: readonly Uint8Array[];
+  /** When given, the certificate must be valid as evidence at this instant. */
+  readonly at?: TaiNs;
+  /** When given, the statement must be of this cluster. */
+  readonly clusterId?: string;
+  /** OIDs of critical extensions that the caller honours. */
+  readonly understood?: readonly string[];
+}
+
+/**
+ * Verifies a signed statement: format, consistency, signature, the signer's certificate chain at the time of the
+ * measurement, and that the signer is the node that the statement names. Never throws, whatever the bytes.
+ *
+ * This does not show that the statement was committed to the audit log: use `verifyCertificateBundle` with the receipt.
+ * @param cms the certificate: DER of CMS SignedData
+ */
+export function verifyStatement(
+  cms: Uint8Array,
+  trust: StatementTrust,
+  verifier: SignatureVerifier,
+): StatementVerification {
+  try {
+    return verify(cms, trust, verifier);
+  } catch (error) {
+    return refusalOf(error);
+  }
+}
+
+function verify(cms: Uint8Array, trust: StatementTrust, verifier: SignatureVerifier): StatementVerification {
+  const data = readSignedData(cms);
+  requireSignature(data, verifier);
+  const statement = decodeContent(data, trust.understood);
+  if (isMislabelled(statement.measuredAt)) {
+    const { taiMinusUtc } = statement.measuredAt;
+    return refuse('STATEMENT_INCONSISTENT', `TAI − UTC was never ${taiMinusUtc} s: its UTC labels are wrong`);
+  }
+  const path = checkChain(
+    {
+      leaf: data.signer,
+      intermediates: data.authorities,
+      trustAnchors: trust.trustAnchors.map(parseCertificate),
+      at: posixSeconds(statement.measuredAt.latest, statement.measuredAt.taiMinusUtc),
+      keyUsage: 'digitalSignature',
+      extendedKeyUsage: taaOids.statementSigning,
+    },
+    verifier,
+  );
+  requireSigner(statement, data.signer);
+  if (trust.clusterId !== undefined && statement.clusterId !== trust.clusterId) {
+    return refuse(
+      'WRONG_SIGNER',
+      `the statement is of cluster ${statement.clusterId}, expected ${trust.clusterId}`,
+    );
+  }
+  if (trust.at !== undefined && !covers(statement, trust.at)) {
+    const { from, to } = statement.validity;
+    return refuse('OUTSIDE_VALIDITY', `the statement is evidence from ${from.utc} until ${to.utc} only`);
+  }
+  return { ok: true, statement, content: data.content, signer: data.signer, path };
+}
+
+/**
+ * Whether the CMS holds exactly this statement, signed by exactly this certificate. For replicated apply, where the signer's
+ * certificate is registered and its chain was verified then. Never throws on any bytes.
+ */
+export function isStatementBy(
+  cms: Uint8Array,
+  statementDer: Uint8Array,
+  signerCertificate: Uint8Array,
+  verifier: SignatureVerifier,
+): boolean {
+  try {
+    const data = expectedData(cms, statementDer, signerCertificate) ?? readSignedData(cms);
+    requireSignature(data, verifier);
+    return (
+      data.contentType === taaOids.timeAuditStatement &&
+      equalBytes(data.content, statementDer) &&
+      equalBytes(data.signer.der, signerCertificate)
+    );
+  } catch (error) {
+    refusalOf(error);
+    return false;
+  }
+}
+
+/**
+ * What the CMS holds if it is what is expected, which is nearly always the case and costs a third of taking it apart. The signature
+ * stands at its end; with that, the parts have exactly one encoding (./cms.ts).
+ */
+function expectedData(
+  cms: Uint8Array,
+  statementDer: Uint8Array,
+  signerCertificate: Uint8Array,
+): SignedData | null {
+  const signature = lastOctets(cms);
+  const signer = keptCertificate(signerCertificate);
+  if (signature === null || keyAlgorithm(signer.spki) !== 'ecdsa-p256-sha256') return null;
+  const contentType = taaOids.timeAuditStatement;
+  const data = { contentType, content: statementDer, signer, authorities: [], signature };
+  return equalBytes(assembleSignedData(data), cms) ? data : null;
+}
+
+/** Whether the certificate is valid as evidence at an instant: from ≤ instant < to. */
+export const covers = ({ validity }: TimeAuditStatement, instant: TaiNs): boolean =>
+  validity.from.tai <= instant && instant < validity.to.tai;
+
+function decodeContent(data: SignedData, understood: readonly string[] | undefined): TimeAuditStatement {
+  if (data.contentType !== taaOids.timeAuditStatement) {
+    throw new ContentTypeError(
+      `the signed content is of type ${data.contentType}, not a time-audit statement`,
+    );
+  }
+  return decodeStatement(data.content, understood);
+}
+
+function requireSigner(statement: TimeAuditStatement, signer: Certificate): void {
+  const expected = formatIdentity({
+    clusterId: statement.clusterId,
+    role: 'node',
+    name: statement.auditor.node,
+  });
+  if (signer.uris.length === 1 && signer.uris[0] === expected) return;
+  throw new SignerError(
+    `the statement names ${expected}, but ${signer.uris.join(', ') || 'nobody'} signed it`,
+  );
+}
+
+class ContentTypeError extends Error {
+  readonly code = 'WRONG_CONTENT';
+}
+
+class SignerError extends Error {
+  readonly code = 'WRONG_SIGNER';
+}
+
+/** Errors about the input become refusals. Anything else is a bug in this program and is thrown on. */
+function refusalOf(error: unknown): StatementRefusal {
+  if (
+    error instanceof CmsError ||
+    error instanceof StatementError ||
+    error instanceof CertificateError ||
+    error instanceof ContentTypeError ||
+    error instanceof SignerError
+  ) {
+    return refuse(error.code, error.message);
+  }
+  if (error instanceof DerError) return refuse('CMS_MALFORMED', error.message);
+  throw error;
+}
+
+const refuse = (code: StatementRefusalCode, message: string): StatementRefusal => ({
+  ok: false,
+  code,
+  message,
+});

@@ -1,0 +1,172 @@
+/**
+ * Reads from records of the log what a verifier needs, so that a certificate can be matched with its two records
+ * offline, years later. Other keys are ignored on purpose: records hold more, and later versions may add keys.
+ */
+
+import { isMap, orNull } from '../../base/cbor-reader.js';
+import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
+
+/** `v` of every record: its meaning could change only with it. */
+export const RECORD_VERSION = 1;
+
+/** Values of a record's `type`. */
+const measurementType = 'measurement';
+const certificateType = 'certificate';
+const stateDigestType = 'stateDigest';
+
+/** Identifies an audit: the same in both records and in the certificate. */
+export interface AuditSubject {
+  readonly device: string;
+  readonly sequence: number;
+  /** The node that measured and signs. */
+  readonly node: string;
+}
+
+/** The verdict and its numbers, which the certificate repeats. Nanoseconds. */
+export interface RecordedJudgement {
+  readonly verdict: string;
+  readonly tsaLow: bigint;
+  readonly tsaHigh: bigint;
+  readonly low: bigint;
+  readonly high: bigint;
+  readonly delay: bigint;
+}
+
+/** How the device stood when it was measured: what all its records before this one say, in three values. */
+export interface RecordedStanding {
+  /** Number of its last audit that failed; 0 if none did. */
+  readonly lastFailure: number;
+  /** How often its permission to issue had been restricted or given back. */
+  readonly restrictions: number;
+  /** SHA-256(salt ‖ body) of the certificates of its time-stamping units, or null. */
+  readonly units: Uint8Array | null;
+}
+
+/** A record of type `measurement`. */
+export interface MeasurementRecord extends AuditSubject {
+  /** Cluster time of the entry that made it, TAI ns; null where the record does not say it. */
+  readonly time: bigint | null;
+  readonly policyVersion: number;
+  readonly judgement: RecordedJudgement;
+  /** What the other nodes and the monitors said of the clock; null where the record does not say it. */
+  readonly peers: string | null;
+  readonly anomaly: string | null;
+  /** 16 bytes that the device drew when it connected; null where the record does not say it. */
+  readonly session: Uint8Array | null;
+  /** Null in records from before state machine version 6. */
+  readonly standing: RecordedStanding | null;
+}
+
+/** A record of type `certificate`. */
+export interface CertificateRecord extends AuditSubject {
+  /** Cluster time of the entry that made it, TAI ns; null where the record does not say it. */
+  readonly time: bigint | null;
+  /** Leaf index of the measurement record. */
+  readonly measurement: number;
+  /** The certificate: CMS DER. */
+  readonly der: Uint8Array;
+}
+
+/** Null when the leaf is not a measurement record. Total. */
+export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | null {
+  const map = recordOf(leaf, measurementType);
+  const subject = map && subjectOf(map);
+  const judgement = judgementOf(map?.get('judgement'));
+  const policyVersion = map?.get('policyVersion');
+  const time = integerOf(map?.get('time'));
+  if (!subject || !judgement || typeof policyVersion !== 'number') return null;
+  if (time === null && map.has('time')) return null;
+  return {
+    ...subject,
+    time,
+    policyVersion,
+    judgement,
+    peers: textOf(map.get('peers')),
+    anomaly: textOf(map.get('anomaly')),
+    session: bytesIn(map, 'session', 16),
+    standing: readStanding(map),
+  };
+}
+
+/** Null where a measurement record does not say it. Total. */
+export function readStanding(record: CborMap): RecordedStanding | null {
+  const restrictions = record.get('restrictions');
+  const lastFailure = record.get('lastFailure') ?? 0;
+  if (typeof restrictions !== 'number' || typeof lastFailure !== 'number') return null;
+  const units = bytesIn(record, 'units', 32);
+  return units === null && record.has('units') ? null : { lastFailure, restrictions, units };
+}
+
+function bytesIn(map: CborMap, key: string, length: number): Uint8Array | null {
+  const value = map.get(key);
+  return value instanceof Uint8Array && value.length === length ? value : null;
+}
+
+/** Null when the leaf is not the record of a certificate. Total. */
+export function readCertificateRecord(leaf: Uint8Array): CertificateRecord | null {
+  const map = recordOf(leaf, certificateType);
+  const subject = map && subjectOf(map);
+  const measurement = map?.get('measurement');
+  const der = map?.get('der');
+  if (!map || !subject || typeof measurement !== 'number' || !(der instanceof Uint8Array)) return null;
+  return { ...subject, time: integerOf(map.get('time')), measurement, der };
+}
+
+/** A record of type `stateDigest`: what the replicated state was before the entry that made it. */
+export interface StateDigestRecord {
+  /** Log entry that made the record, and its cluster time. */
+  readonly index: number;
+  readonly time: bigint;
+  /** Its term in consensus, and also that of the entry before it: each term begins with an entry of another kind. */
+  readonly term: number;
+  /** Leaves in the tree before that entry. */
+  readonly size: number;
+  /** SHA-256 of the encoded state. */
+  readonly state: Uint8Array;
+}
+
+/** Null when the leaf is not the record of a state digest. Total. */
+export function readStateDigestRecord(leaf: Uint8Array): StateDigestRecord | null {
+  const map = recordOf(leaf, stateDigestType);
+  const index = map?.get('index');
+  const size = map?.get('size');
+  const state = map?.get('state');
+  const time = integerOf(map?.get('time'));
+  const term = map?.get('term');
+  if (typeof index !== 'number' || typeof size !== 'number' || time === null) return null;
+  if (typeof term !== 'number') return null;
+  return state instanceof Uint8Array && state.length === 32 ? { index, time, term, size, state } : null;
+}
+
+/** @param type if it must be of this one */
+export function recordOf(leaf: Uint8Array, type?: string): CborMap | null {
+  const value = orNull(() => decode(leaf));
+  if (value === null || !isMap(value) || value.get('v') !== RECORD_VERSION) return null;
+  return type === undefined || value.get('type') === type ? value : null;
+}
+
+function subjectOf(map: CborMap): AuditSubject | null {
+  const device = map.get('device');
+  const sequence = map.get('sequence');
+  const node = map.get('node');
+  if (typeof device !== 'string' || typeof sequence !== 'number' || typeof node !== 'string') return null;
+  return { device, sequence, node };
+}
+
+function judgementOf(value: CborValue | undefined): RecordedJudgement | null {
+  if (value === undefined || !isMap(value)) return null;
+  const verdict = value.get('verdict');
+  const lengths = (['tsaLow', 'tsaHigh', 'low', 'high', 'delay'] as const).map((key) =>
+    integerOf(value.get(key)),
+  );
+  const [tsaLow, tsaHigh, low, high, delay] = lengths;
+  if (typeof verdict !== 'string') return null;
+  if (tsaLow == null || tsaHigh == null || low == null || high == null || delay == null) return null;
+  return { verdict, tsaLow, tsaHigh, low, high, delay };
+}
+
+const textOf = (value: CborValue | undefined): string | null => (typeof value === 'string' ? value : null);
+
+/** A CBOR integer, which is decoded as a number if that is exact. Null for anything else. */
+export const integerOf = (value: CborValue | undefined): bigint | null =>
+  typeof value === 'number' || typeof value === 'bigint' ? BigInt(value) : null;

@@ -1,0 +1,41 @@
+/** Which of the given audits answer for a moment, and whether one failed between them. */
+
+import type { TaiInterval } from '../../time/types.js';
+import type { Evidence, FailedAudit, Pass } from './evidence.js';
+
+export interface AuditsAround {
+  /** The last one that was passed before the moment, and the next one after it. */
+  readonly before: Pass | null;
+  readonly after: Pass | null;
+  /** The last one that was certified before the moment: it may be older, and only it gave permission then. */
+  readonly inForce: Pass | null;
+}
+
+export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInterval): AuditsAround {
+  const before = passes.findLast(({ measured }) => measured.earliest <= earliest) ?? null;
+  const isNext = ({ sequence, measured }: Pass): boolean =>
+    sequence > (before?.sequence ?? 0) && measured.latest >= latest;
+  return {
+    before,
+    after: passes.find(isNext) ?? null,
+    inForce: passes.findLast(({ issued }) => issued <= earliest) ?? null,
+  };
+}
+
+/**
+ * The first failed audit between two passes, or null. Each measurement names the last failure before it. So one whose record
+ * was left out still shows, only without its time.
+ */
+export function failureBetween(
+  { failures, sightings }: Evidence,
+  from: Pass | null,
+  to: Pass | null,
+): FailedAudit | null {
+  const isBetween = (sequence: number): boolean =>
+    sequence > (from?.sequence ?? 0) && sequence < (to?.sequence ?? Infinity);
+  const told = failures.filter(({ sequence }) => isBetween(sequence));
+  const named = sightings.map(({ lastFailure }) => lastFailure).filter(isBetween);
+  const first = Math.min(...told.map(({ sequence }) => sequence), ...named);
+  if (first === Infinity) return null;
+  return { sequence: first, time: told.find(({ sequence }) => sequence === first)?.time ?? null };
+}

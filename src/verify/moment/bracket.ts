@@ -1,0 +1,91 @@
+/**
+ * The bracket: one file with everything that answers for a moment. It holds the receipts of the audits around it, as they are,
+ * and further records, all proven under one checkpoint: numbers of audits and restrictions can repeat after a recovery. It also
+ * holds the certificates of the device's time-stamping units, which records name only by a hash.
+ *
+ * This file is about the format; ./index.ts judges what is in it.
+ */
+
+import { encode, type CborLimits } from '../../base/cbor.js';
+import { asBytes, decodeMap, readMap } from '../../base/cbor-reader.js';
+import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
+import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
+import { MAX_NOTE_BYTES } from '../log/note.js';
+import { provenInput, readProven, type ProvenLeaf } from '../log/receipt.js';
+import type { SaltedUnits } from './units.js';
+
+export const BRACKET_VERSION = 1;
+/** A bracket that carries a doubt. Verifiers that know nothing of doubts refuse this version; they would say yes to its audits. */
+export const DOUBTED_BRACKET_VERSION = 2;
+
+export interface Bracket {
+  /** Signed note. All receipts have the same one. */
+  readonly checkpoint: Uint8Array;
+  /** The changes of the members until then; absent if there were none. */
+  readonly members?: readonly MembershipStep[] | undefined;
+  /** Receipt bundles of the audits around the moment, in their order. */
+  readonly receipts: readonly Uint8Array[];
+  /** Further records of the device: a failed audit, a stop, a later measurement. In their order. */
+  readonly records: readonly ProvenLeaf[];
+  readonly units: SaltedUnits | null;
+  /** The doubts file of the device. It is present only if a doubt applied to the moment when the bracket was made. */
+  readonly doubts?: Uint8Array | undefined;
+}
+
+const LIMITS: CborLimits = { maxBytes: (1 << 22) + MAX_DOUBTS_FILE_BYTES, maxDepth: 6 };
+/** As a receipt is limited itself. */
+const MAX_RECEIPT_BYTES = 1 << 20;
+/** The last audit certified before the moment, the last one measured before it, and the next one. */
+const MAX_BRACKET_RECEIPTS = 3;
+/** Every stop has its release, and most devices are never stopped. */
+export const MAX_BRACKET_RECORDS = 64;
+const MAX_UNITS_BYTES = 1 << 19;
+
+export const encodeBracket = ({
+  checkpoint,
+  members,
+  receipts,
+  records,
+  units,
+  doubts,
+}: Bracket): Uint8Array =>
+  encode({
+    v: doubts === undefined ? BRACKET_VERSION : DOUBTED_BRACKET_VERSION,
+    type: 'bracket',
+    checkpoint,
+    members: members?.map(stepBody),
+    receipts,
+    records: records.map(provenInput),
+    units: units === null ? undefined : { salt: units.salt, body: units.body },
+    doubts,
+  });
+
+/** Decodes a bracket of at most 8 MiB without verifying it. @throws CborError */
+export const decodeBracket = (bytes: Uint8Array): Bracket =>
+  decodeMap(
+    bytes,
+    'bracket',
+    (reader) => {
+      const isDoubted = reader.has('doubts');
+      reader.version(isDoubted ? DOUBTED_BRACKET_VERSION : BRACKET_VERSION);
+      reader.oneOf('type', ['bracket']);
+      return {
+        checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
+        members: reader.has('members') ? readSteps(reader, 'members') : undefined,
+        receipts: reader.array(
+          'receipts',
+          (value, path) => asBytes(value, { min: 1, max: MAX_RECEIPT_BYTES }, path),
+          MAX_BRACKET_RECEIPTS,
+        ),
+        records: reader.array('records', (value, path) => readProven(value, path), MAX_BRACKET_RECORDS),
+        units: reader.has('units')
+          ? readMap(reader.value('units'), 'bracket.units', (units) => ({
+              salt: units.bytes('salt', { length: 16 }),
+              body: units.bytes('body', { max: MAX_UNITS_BYTES }),
+            }))
+          : null,
+        ...(isDoubted ? { doubts: reader.bytes('doubts', { min: 1, max: MAX_DOUBTS_FILE_BYTES }) } : {}),
+      };
+    },
+    LIMITS,
+  );

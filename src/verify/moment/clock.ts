@@ -1,0 +1,75 @@
+/** Was the clock vouched for at a moment? */
+
+import type { TaiInterval } from '../../time/types.js';
+import { equalBytes } from '../../base/bytes.js';
+import { failureBetween, type AuditsAround } from './audits.js';
+import type { Evidence, FailedAudit, Pass } from './evidence.js';
+
+export type ClockAnswer =
+  /** `sameSession` is false where the TSA's program began anew in between: it may have read another clock. */
+  | { readonly vouched: true; readonly by: 'bracket'; readonly sameSession: boolean }
+  | { readonly vouched: true; readonly by: 'lease' }
+  | {
+      readonly vouched: false;
+      readonly because:
+        /** There is no audit before the moment. */
+        | 'NO_AUDIT_BEFORE'
+        /** The lease had ended, and there is no audit after the moment. */
+        | 'NO_AUDIT_AFTER'
+        /** An audit between the two failed. */
+        | 'AUDIT_FAILED'
+        /** The certificate of the audit before the moment was no longer valid. */
+        | 'CERTIFICATE_ENDED'
+        /** The cluster was recovered between the two, and records of that time may be lost. */
+        | 'RECOVERY_BETWEEN'
+        /** A stop, a release or a suspended key lies between the two. */
+        | 'RESTRICTED_BETWEEN'
+        /** Other time-stamping units were registered between the two. */
+        | 'UNITS_CHANGED'
+        /** The two audits are from before state machine version 6, which do not vouch for the time between them. */
+        | 'AUDITS_TOO_OLD';
+    };
+
+export function judgeClock(
+  { before, after }: AuditsAround,
+  evidence: Evidence,
+  { latest }: TaiInterval,
+): { readonly answer: ClockAnswer; readonly failure: FailedAudit | null } {
+  const no = (because: Extract<ClockAnswer, { vouched: false }>['because']): ClockAnswer => ({
+    vouched: false,
+    because,
+  });
+  const failure = failureBetween(evidence, before, after);
+  if (before === null) {
+    // Only a record tells that it failed before the moment, and not between it and the next pass.
+    const isBefore = failure?.time != null && failure.time <= latest;
+    return { answer: no(isBefore ? 'AUDIT_FAILED' : 'NO_AUDIT_BEFORE'), failure: isBefore ? failure : null };
+  }
+  const isValid = latest < before.bundle.statement.validity.to.tai;
+  const isLeased = isValid && latest <= before.leaseEnd;
+  if (failure !== null) {
+    // What failed after the lease says nothing against the time within it.
+    const isLater = failure.time !== null && failure.time > before.leaseEnd;
+    const answer: ClockAnswer = isLeased && isLater ? { vouched: true, by: 'lease' } : no('AUDIT_FAILED');
+    return { answer, failure };
+  }
+  const gap = after === null ? 'NO_AUDIT_AFTER' : isValid ? gapBetween(before, after) : 'CERTIFICATE_ENDED';
+  if (after !== null && gap === null)
+    return {
+      answer: { vouched: true, by: 'bracket', sameSession: isSameSession(before, after) },
+      failure,
+    };
+  return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
+}
+
+function gapBetween(before: Pass, after: Pass) {
+  const [a, b] = [before.standing, after.standing];
+  if (before.recoveries !== after.recoveries) return 'RECOVERY_BETWEEN';
+  if (a === null || b === null) return 'AUDITS_TOO_OLD';
+  if (a.restrictions !== b.restrictions) return 'RESTRICTED_BETWEEN';
+  const none = new Uint8Array(0);
+  return equalBytes(a.units ?? none, b.units ?? none) ? null : 'UNITS_CHANGED';
+}
+
+const isSameSession = (a: Pass, b: Pass): boolean =>
+  a.session !== null && b.session !== null && equalBytes(a.session, b.session);

@@ -1,0 +1,254 @@
+/**
+ * Reads and verifies what is given about a moment: the audits that a device passed, and what further records say of failures
+ * and restrictions. All of it must be of one device and of one log, because numbers can repeat after a recovery.
+ */
+
+import {
+  integerOf,
+  readCertificateRecord,
+  readMeasurementRecord,
+  recordOf,
+  type RecordedStanding,
+} from '../log/audit-records.js';
+import { decodeBracket, type Bracket } from './bracket.js';
+import { equalBytes } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import {
+  fromReceipt,
+  verifyCertificateBundle,
+  type BundleRefusal,
+  type BundleTrust,
+  type VerifiedBundle,
+} from '../certificate/bundle.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { isSignedByOneOf } from '../device-statements.js';
+import type { RecoveredBoundary } from '../members/membership-chain.js';
+import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { readRestriction, type Restriction } from './restriction.js';
+import { taiFromDate } from '../../time/leap-table.js';
+import type { TaiInterval, TaiNs } from '../../time/types.js';
+import type { CheckpointLines } from '../log/checkpoint.js';
+import type { SaltedUnits } from './units.js';
+
+/** An audit that was passed and certified. */
+export interface Pass {
+  readonly bundle: VerifiedBundle;
+  readonly sequence: number;
+  /** Leaf of its measurement: what is recorded behind it came later. */
+  readonly leaf: number;
+  /** How many recoveries of the cluster lie before its measurement. */
+  readonly recoveries: number;
+  readonly measured: TaiInterval;
+  /** When its certificate was recorded. Nobody may issue by an audit before that. */
+  readonly issued: bigint;
+  readonly leaseEnd: bigint;
+  readonly session: Uint8Array | null;
+  readonly standing: RecordedStanding | null;
+  /** Whether the device signed its readings with this key. */
+  readonly isSignedWith: (spki: Uint8Array) => boolean;
+}
+
+/** The record of a failed audit. */
+export interface FailedAudit {
+  readonly sequence: number;
+  /** Cluster time of its record, TAI ns; null where only a later record tells that the audit failed. */
+  readonly time: bigint | null;
+}
+
+/** What any measurement of the device says of its past, whatever its own verdict. */
+interface Sighting extends RecordedStanding {
+  readonly time: bigint;
+}
+
+export interface Evidence {
+  readonly ok: true;
+  readonly device: string;
+  /** When the newest checkpoint in the evidence was cosigned, TAI ns. */
+  readonly signedAt: TaiNs;
+  /** The recoveries of the cluster before its checkpoints, oldest first. */
+  readonly recoveries: readonly RecoveredBoundary[];
+  /** In the order of their numbers. */
+  readonly passes: readonly Pass[];
+  readonly failures: readonly FailedAudit[];
+  readonly restrictions: readonly Restriction[];
+  readonly sightings: readonly Sighting[];
+  readonly units: readonly SaltedUnits[];
+}
+
+export interface EvidenceRefusal {
+  readonly ok: false;
+  readonly codes: readonly (
+    'EVIDENCE_MISSING' | 'OTHER_DEVICE' | 'NOT_ONE_CHECKPOINT' | 'OTHER_RECORDS' | 'SEQUENCE_GAP'
+  )[];
+  readonly message: string;
+}
+
+/** A checkpoint that was verified, and the recoveries before it. */
+interface Proof {
+  readonly checkpoint: Uint8Array;
+  readonly recoveries: readonly RecoveredBoundary[];
+}
+
+type StampedProof = Proof & { readonly lines: CheckpointLines };
+
+export function readEvidence(
+  files: readonly Uint8Array[],
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): Evidence | EvidenceRefusal | BundleRefusal {
+  const brackets = files.flatMap((file) => bracketIn(file) ?? []);
+  if (!brackets.every(isUnderOneCheckpoint))
+    return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
+  const proofs: StampedProof[] = [];
+  const passes: Pass[] = [];
+  for (const receipt of files.flatMap((file) => bracketIn(file)?.receipts ?? [file])) {
+    const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
+    if (!bundle.ok) return bundle;
+    passes.push(passOf(bundle, verifier));
+    proofs.push({
+      checkpoint: bundle.receipt.checkpoint,
+      recoveries: bundle.recoveries,
+      lines: bundle.lines,
+    });
+  }
+  for (const bracket of brackets) {
+    const proven = provenBy(bracket, trust, verifier);
+    if (!proven.ok) return proven;
+    proofs.push(proven);
+  }
+  if (!proofs.every((proof) => isOfOneLog(proof, proofs[0] ?? proof)))
+    return refuse(
+      'NOT_ONE_CHECKPOINT',
+      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
+    );
+  passes.sort((a, b) => a.sequence - b.sequence);
+  return gathered(
+    passes,
+    brackets.flatMap(({ records }) => records),
+    brackets.flatMap(({ units }) => units ?? []),
+    proofs,
+  );
+}
+
+function gathered(
+  passes: readonly Pass[],
+  records: readonly ProvenLeaf[],
+  units: readonly SaltedUnits[],
+  proofs: readonly StampedProof[],
+): Evidence | EvidenceRefusal {
+  const devices = passes.map(({ bundle }) => bundle.statement.audited.device);
+  const measured = [...passes.map(({ bundle }) => bundle.receipt.measurement), ...records].flatMap(
+    ({ leaf }) => readMeasurementRecord(leaf) ?? [],
+  );
+  // A device that never passed still has records.
+  const restrictions = records.flatMap(({ leaf, index }) => readRestriction(leaf, index) ?? []);
+  const device = devices[0] ?? measured[0]?.device ?? restrictions[0]?.device;
+  if (device === undefined)
+    return refuse('EVIDENCE_MISSING', 'there is no receipt of an audit that was passed');
+  if (devices.some((other) => other !== device))
+    return refuse('OTHER_DEVICE', 'the receipts are of different devices, and one says nothing of the other');
+  if (hasGap(passes))
+    return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
+  const isAbout = ({ leaf, index }: ProvenLeaf): boolean =>
+    (readMeasurementRecord(leaf) ?? readRestriction(leaf, index))?.device === device;
+  if (!records.every(isAbout))
+    return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
+  return {
+    ok: true,
+    device,
+    signedAt: proofs.map(({ lines }) => signedAtOf(lines)).reduce((a, b) => (a > b ? a : b)),
+    recoveries: proofs[0]?.recoveries ?? [],
+    passes,
+    failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
+    restrictions,
+    sightings: measured.flatMap(({ standing, time }) =>
+      standing === null || time === null ? [] : [{ ...standing, time }],
+    ),
+    units,
+  };
+}
+
+/** The earliest time-stamp on a checkpoint, so that one fast clock does not make evidence look newer than it is. */
+export const signedAtOf = ({ timestamped }: CheckpointLines): TaiNs =>
+  taiFromDate(timestamped.length === 0 ? 0 : 1000 * Math.min(...timestamped.map(({ seconds }) => seconds)));
+
+const isUnderOneCheckpoint = ({ checkpoint, receipts }: Bracket): boolean =>
+  receipts.every((receipt) => {
+    const read = orNull(() => decodeReceipt(receipt));
+    // One that cannot be read is refused as such.
+    return read === null || equalBytes(read.checkpoint, checkpoint);
+  });
+
+const bracketIn = (file: Uint8Array): Bracket | null => orNull(() => decodeBracket(file));
+
+function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): Pass {
+  const { measuredAt, lease } = bundle.statement;
+  const { measurement, issuance } = bundle.receipt;
+  const record = readMeasurementRecord(measurement.leaf);
+  return {
+    bundle,
+    sequence: bundle.statement.sequence,
+    leaf: measurement.index,
+    recoveries: recoveriesBefore(measurement.leaf, bundle.recoveries),
+    measured: { earliest: measuredAt.earliest, latest: measuredAt.latest },
+    issued: readCertificateRecord(issuance.leaf)?.time ?? measuredAt.latest,
+    leaseEnd: measuredAt.earliest + lease,
+    session: record?.session ?? null,
+    standing: record?.standing ?? null,
+    isSignedWith: (spki) => areReadingsSigned(measurement.leaf, spki, verifier),
+  };
+}
+
+/** A record names the entry of the consensus log that made it, and a recovery the last entry that survived. */
+function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBoundary[]): number {
+  const entry = integerOf(recordOf(leaf)?.get('index')) ?? 0n;
+  return recoveries.filter(({ lastIndex }) => BigInt(lastIndex) < entry).length;
+}
+
+/** Every audit has a leaf of its own, so numbers can grow faster than the log only where a recovery made them jump. */
+export const hasGap = (passes: readonly Pick<Pass, 'sequence' | 'leaf' | 'recoveries'>[]): boolean =>
+  passes.some((next, i) => {
+    const first = passes[i - 1];
+    return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;
+  });
+
+function areReadingsSigned(measurement: Uint8Array, spki: Uint8Array, verifier: SignatureVerifier): boolean {
+  const record = recordOf(measurement);
+  const [statement, signature] = [record?.get('clientStatement'), record?.get('clientSignature')];
+  return (
+    statement instanceof Uint8Array &&
+    signature instanceof Uint8Array &&
+    isSignedByOneOf([spki], statement, signature, verifier)
+  );
+}
+
+/** Verifies that the further records of a bracket are in its log. */
+function provenBy(
+  { checkpoint, members, records }: Bracket,
+  { policy, membership }: BundleTrust,
+  verifier: SignatureVerifier,
+): (StampedProof & { readonly ok: true }) | BundleRefusal {
+  const trust = { policy, verifier, ...(membership === undefined ? {} : { membership }) };
+  const verdict = verifyLeaves({ checkpoint, ...(members ? { members } : {}) }, records, trust);
+  return verdict.ok
+    ? { ok: true, checkpoint, recoveries: verdict.recoveries, lines: verdict.lines }
+    : fromReceipt(verdict.reasons, verdict.detail);
+}
+
+/**
+ * Only a recovery can make a log in which numbers repeat. A checkpoint accounts for all before it; two of them belong together if
+ * the very same recoveries lie before both.
+ */
+export const isOfOneLog = (a: Proof, b: Proof): boolean =>
+  equalBytes(a.checkpoint, b.checkpoint) ||
+  (a.recoveries.length === b.recoveries.length &&
+    a.recoveries.every((recovery, i) => isSameRecovery(recovery, b.recoveries[i])));
+
+const isSameRecovery = (a: RecoveredBoundary, b: RecoveredBoundary | undefined): boolean =>
+  a.version === b?.version && a.node === b.node && a.lastIndex === b.lastIndex;
+
+const refuse = (code: EvidenceRefusal['codes'][number], message: string): EvidenceRefusal => ({
+  ok: false,
+  codes: [code],
+  message,
+});

@@ -1,0 +1,84 @@
+/**
+ * Was the TSA allowed to issue at a moment? Permission begins when an audit is certified and ends with its lease, or early: with a
+ * failed audit, a stop or a refused key. It is provisional until no stop can come to light any more that was in effect then.
+ */
+
+import type { TaiInterval } from '../../time/types.js';
+import { failureBetween, type AuditsAround } from './audits.js';
+import type { Evidence, FailedAudit, Pass } from './evidence.js';
+import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
+
+export type IssuingAnswer =
+  /** `settled`: no stop can come to light any more that was in effect then. */
+  | { readonly permitted: true; readonly settled: boolean }
+  | {
+      readonly permitted: false;
+      readonly because:
+        | 'NO_AUDIT_BEFORE'
+        /** The audit before the moment was certified only after it, and no earlier audit is given. */
+        | 'NOT_YET_CERTIFIED'
+        | 'LEASE_ENDED'
+        | 'AUDIT_FAILED'
+        | 'RESTRICTED'
+        | 'RESTRICTED_BETWEEN';
+      /** The stop or the suspended key that was in effect, where its record was given. */
+      readonly restriction: Restriction | null;
+    };
+
+export function judgeIssuing(
+  { before, after, inForce }: AuditsAround,
+  evidence: Evidence,
+  { latest }: TaiInterval,
+): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
+  const failure = inForce === null ? null : failureBetween(evidence, inForce, after);
+  const no = (
+    because: Extract<IssuingAnswer, { permitted: false }>['because'],
+    restriction: Restriction | null = null,
+  ) => ({ answer: { permitted: false, because, restriction } as const, failure });
+  if (inForce === null) return no(before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED');
+  const inEffect = restrictionAt(evidence, inForce, latest);
+  if (inEffect !== undefined) return no('RESTRICTED', inEffect);
+  // A failed audit ends the lease at once.
+  if (failure !== null && (failure.time === null || failure.time <= latest)) return no('AUDIT_FAILED');
+  if (latest > leaseEnd(evidence, inForce, after)) return no('LEASE_ENDED');
+  const count = after?.standing?.restrictions;
+  if (count !== undefined && inForce.standing !== null && !isToldUntil(count, evidence, inForce))
+    return no('RESTRICTED_BETWEEN');
+  const settled = evidence.sightings.some(
+    ({ time, restrictions }) =>
+      time >= latest + STOPS_SETTLE_AFTER && isToldUntil(restrictions, evidence, inForce),
+  );
+  return { answer: { permitted: true, settled }, failure };
+}
+
+/** What was recorded after the audit, but had been in effect before `latest`. */
+function restrictionAt({ restrictions }: Evidence, audit: Pass, latest: bigint): Restriction | undefined {
+  // Whoever replaces a key suspends the old one, and goes on with the other.
+  const concerns = ({ spki }: Restriction): boolean => spki === null || audit.isSignedWith(spki);
+  // Another record of a stop that was over when the audit was passed.
+  const isOver = ({ extends: first }: Restriction): boolean => first !== null && first < audit.leaf;
+  const inEffect = restrictions
+    .filter((one) => one.leaf > audit.leaf && one.from <= latest && !isOver(one) && concerns(one))
+    .sort((a, b) => Number(a.from - b.from));
+  // A stop that was lifted still ends the permission, but it is the release that a reader has to know of.
+  const lifted = inEffect.findLastIndex(({ kind }) => kind === 'released');
+  return inEffect[lifted + 1] ?? inEffect[lifted];
+}
+
+/** Each next audit extends the permission if it was certified before that had ended. */
+function leaseEnd({ passes }: Evidence, inForce: Pass, after: Pass | null): bigint {
+  let end = inForce.leaseEnd;
+  for (const pass of passes)
+    if (pass.sequence > inForce.sequence && pass.sequence <= (after?.sequence ?? Infinity))
+      if (pass.issued <= end && pass.leaseEnd > end) end = pass.leaseEnd;
+  return end;
+}
+
+/** Whether each restriction from the audit up to this count is given: one that is recorded late may have been in effect early. */
+function isToldUntil(count: number, { restrictions }: Evidence, { standing }: Pass): boolean {
+  if (standing === null) return false;
+  const isCounted = (number: number | null): boolean =>
+    number !== null && number > standing.restrictions && number <= count;
+  const told = new Set(restrictions.map(({ number }) => number).filter(isCounted));
+  return told.size >= count - standing.restrictions;
+}

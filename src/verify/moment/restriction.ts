@@ -1,0 +1,68 @@
+/** Reads the records that restrict a device's permission to issue, or give it back: stops, releases and refused keys. */
+
+import { NS_PER_S } from '../../time/types.js';
+import { integerOf, recordOf } from '../log/audit-records.js';
+import { isMap } from '../../base/cbor-reader.js';
+import type { CborMap } from '../../base/cbor.js';
+
+/**
+ * A stop that a node carried out while it could not be recorded is on record at most a day after its order expired, and the
+ * order lives for at most a day.
+ */
+export const STOPS_SETTLE_AFTER = 2n * 86_400n * NS_PER_S;
+
+export interface Restriction {
+  readonly device: string;
+  readonly kind: 'stopped' | 'released' | 'keySuspended' | 'keyCompromised';
+  /** Which one of the device it is, from 1; null in records from before state machine version 6. */
+  readonly number: number | null;
+  /** When it took effect at the earliest, TAI ns: a node that cannot record a stop carries it out at once. */
+  readonly from: bigint;
+  /** The key, where one was refused. */
+  readonly spki: Uint8Array | null;
+  readonly reason: string;
+  readonly leaf: number;
+  /** Leaf of an earlier record of the same stop, which this one dates back; null for a stop of its own. */
+  readonly extends: number | null;
+}
+
+const kinds: Readonly<Record<string, Restriction['kind']>> = {
+  stopOrder: 'stopped',
+  stopRelease: 'released',
+  'credential suspended': 'keySuspended',
+  'credential compromised': 'keyCompromised',
+};
+
+/** Null for any other record. Total. */
+export function readRestriction(leaf: Uint8Array, index: number): Restriction | null {
+  const map = recordOf(leaf);
+  const kind = map === null ? undefined : kindOf(map);
+  const device = map?.get('device');
+  const number = map?.get('restriction');
+  const reason = map?.get('reason');
+  const spki = map?.get('spki');
+  const time = integerOf(map?.get('time'));
+  if (map === null || kind === undefined || time === null) return null;
+  if (typeof device !== 'string') return null;
+  const earlierRecord = map.get('extends');
+  const happened = map.get('happened');
+  const earlier = happened !== undefined && isMap(happened) ? integerOf(happened.get('earliest')) : null;
+  return {
+    device,
+    kind,
+    number: typeof number === 'number' ? number : null,
+    // A node that never knew the time can have carried it out whenever the order was good.
+    from: earlier === null ? time : earlier > 0n ? earlier : time - STOPS_SETTLE_AFTER,
+    spki: spki instanceof Uint8Array ? spki : null,
+    reason: typeof reason === 'string' ? reason : '',
+    leaf: index,
+    extends: typeof earlierRecord === 'number' ? earlierRecord : null,
+  };
+}
+
+function kindOf(map: CborMap): Restriction['kind'] | undefined {
+  const [type, change] = [map.get('type'), map.get('change')];
+  if (typeof type !== 'string') return undefined;
+  const name = type === 'credential' ? `credential ${typeof change === 'string' ? change : ''}` : type;
+  return Object.hasOwn(kinds, name) ? kinds[name] : undefined;
+}

@@ -1,0 +1,49 @@
+/**
+ * The certificates of a device's time-stamping units: a CBOR map that is kept as a detached body, because certificates
+ * name the TSA. Records hold only SHA-256(salt ‖ body).
+ */
+
+import { concat, equalBytes } from '../../base/bytes.js';
+import { encode } from '../../base/cbor.js';
+import { asBytes, decodeMap, parse } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+
+/** Of one device at a time: those in use, those about to be, and a few that have ended. */
+export const MAX_UNITS = 32;
+const MAX_CERTIFICATE_BYTES = 8_192;
+const LIMITS = { maxBytes: 1 << 19, maxDepth: 2 };
+
+/** DER certificates, as registered. */
+export type Units = readonly Uint8Array[];
+
+/** The list as it was registered, with the salt of its hash. */
+export interface SaltedUnits {
+  readonly salt: Uint8Array;
+  readonly body: Uint8Array;
+}
+
+export const encodeUnits = (certificates: Units): Uint8Array => encode({ v: 1, certificates });
+
+/** Null for anything else. Whether the certificates can be read is not looked at: one that cannot has signed nothing. */
+export function decodeUnits(body: Uint8Array): Units | null {
+  const read = parse(() =>
+    decodeMap(
+      body,
+      'units',
+      (reader) => ({
+        v: reader.uint('v'),
+        certificates: reader.array(
+          'certificates',
+          (value, path) => asBytes(value, { min: 1, max: MAX_CERTIFICATE_BYTES }, path),
+          MAX_UNITS,
+        ),
+      }),
+      LIMITS,
+    ),
+  );
+  return read.ok && read.value.v === 1 && read.value.certificates.length > 0 ? read.value.certificates : null;
+}
+
+/** The certificates behind the hash in a record; null if these are not they. */
+export const unitsOf = (hash: Uint8Array, { salt, body }: SaltedUnits): Units | null =>
+  equalBytes(sha256(concat([salt, body])), hash) ? decodeUnits(body) : null;
