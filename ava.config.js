@@ -1,4 +1,4 @@
-// Tests run from compiled code, one process per file. In a complete run the files of a room share processes (scripts/test.js).
+// Tests run from compiled code, one process per file. In a complete run the files of a folder share processes (scripts/test.js).
 
 /** Started first, the longest at the front, so that none of them is left running alone at the end. */
 const longest = [
@@ -30,7 +30,7 @@ const longest = [
   'cluster/laboratory.test.js',
 ];
 const place = (path) => {
-  const at = longest.findIndex((name) => path.replaceAll('\\', '/').endsWith(`/test/${name}`));
+  const at = longest.findIndex((name) => path.replaceAll('\\', '/').endsWith(`/${name}`));
   return at < 0 ? longest.length : at;
 };
 

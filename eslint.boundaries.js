@@ -1,6 +1,6 @@
 // The import boundaries between the rooms and the purity of their pure parts, as core eslint rules.
 // A room may import itself, the rooms listed here, and (unless it is pure) packages and node: modules.
-// test/lint/boundaries.test.ts plants a violation of each kind and expects it to be reported.
+// test/quick/lint/boundaries.test.ts plants a violation of each kind and expects it to be reported.
 
 /**
  * Room → rooms that it may import. Arrows point one way; see docs/architecture.md. `cmd` holds the programs, the others are

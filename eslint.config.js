@@ -31,7 +31,20 @@ export default defineConfig(
   {
     files: ['**/*.js'],
     languageOptions: {
-      globals: { process: 'readonly', console: 'readonly', performance: 'readonly', URL: 'readonly' },
+      globals: { process: 'readonly', console: 'readonly', performance: 'readonly', setInterval: 'readonly', clearInterval: 'readonly', URL: 'readonly' },
+    },
+  },
+  {
+    files: ['test/**/*.ts'],
+    ignores: ['**/golden-maker.ts', '**/*main.ts', '**/*-process.ts', '**/message-load.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: 'AwaitExpression:not(:function AwaitExpression, IfStatement AwaitExpression)',
+          message: 'test files share processes, and ava refuses the tests that are declared after a top-level await',
+        },
+      ],
     },
   },
   ...boundaries,

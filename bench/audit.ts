@@ -16,7 +16,7 @@ import type { CborMap, CborValue } from '../src/base/cbor.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../src/base/crypto.js';
 import { verifyGenesis } from '../src/verify/genesis.js';
-import { registerMany } from '../test/crowd/crowd.js';
+import { registerMany } from '../test/support/crowd/crowd.js';
 import type { FromTsas, Tally, ToTsas } from './audited-messages.js';
 import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './machine.js';
 import { numbersOf, optionsOf, positive } from './options.js';

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { connection } from '../test/cluster/command-line.js';
+import { connection } from '../test/support/cluster/command-line.js';
 import { closedLoop } from './closed-loop.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';

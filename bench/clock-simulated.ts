@@ -7,8 +7,8 @@ import { halfWidthOf } from '../src/clock/core/reading.js';
 import { profiles } from '../src/clock/core/profile.js';
 import type { ClockProfile } from '../src/clock/core/profile.js';
 import { NS_PER_MS, NS_PER_S } from '../src/time/types.js';
-import { SimulatedWorld } from '../test/clock/simulated-world.js';
-import type { SimulatedServer } from '../test/clock/simulated-world.js';
+import { SimulatedWorld } from '../test/support/clock/simulated-world.js';
+import type { SimulatedServer } from '../test/support/clock/simulated-world.js';
 import type { ClockRow } from './clock.js';
 import { percentile, rounded } from './statistics.js';
 

@@ -17,7 +17,7 @@ import { startReferenceServer } from '../src/lab/reference-server.js';
 import type { ClockService } from '../src/clock/index.js';
 import { halfWidthOf } from '../src/clock/core/reading.js';
 import type { ClockState } from '../src/time/types.js';
-import { chronydPath, clientIn, serverIn } from '../test/clock/chronyd-launcher.js';
+import { chronydPath, clientIn, serverIn } from '../test/support/clock/chronyd-launcher.js';
 import type { ExchangesWanted } from './clock-exchanges.js';
 import { faultRows } from './clock-faults.js';
 import { simulatedRows } from './clock-simulated.js';

@@ -13,7 +13,7 @@ import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
 import { documentOf, sendDocument } from '../src/operator/documents.js';
 import { signAndSubmit } from '../src/operator/ordering.js';
 import { MAX_DOCUMENT } from '../src/store/documents.js';
-import { connection } from '../test/cluster/command-line.js';
+import { connection } from '../test/support/cluster/command-line.js';
 import { age } from './ageing.js';
 import { appendsOf, compared, inTurns, pairOf, restart, WARM_MS, type Figures } from './beside.js';
 import { CommitWatch } from './commit-watch.js';

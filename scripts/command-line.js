@@ -1,4 +1,4 @@
-// Command lines of scripts that run before anything is compiled; the compiled programs have test/command-line.ts.
+// Command lines of scripts that run before anything is compiled; the compiled programs have test/support/command-line.ts.
 import { parseArgs } from 'node:util';
 
 /** Parses the command line. Prints the usage and ends the process if that is asked for, or if an option does not exist. */

@@ -1,5 +1,5 @@
 // `npm run generate [-- DIR]`: generates the TypeScript types of proto/ into src/wire/gen (or DIR). They are checked in;
-// test/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference-pages.js into
+// test/quick/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference-pages.js into
 // docs/, and adds what is new to test/fixtures/proto-outline.json.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -47,7 +47,7 @@ if (directory === undefined && existsSync(join(root, 'dist', 'src'))) {
     writeFileSync(join(root, 'docs', name), await write());
 }
 
-const outline = join(root, 'dist', 'test', 'wire', 'proto-outline.js');
+const outline = join(root, 'dist', 'test', 'support', 'wire', 'proto-outline.js');
 if (directory === undefined && existsSync(outline)) {
   const { breakingChanges, outlineOf } = await import(outline);
   const golden = join(root, 'test', 'fixtures', 'proto-outline.json');

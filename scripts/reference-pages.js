@@ -1,5 +1,5 @@
 // The pages of docs/ that say what the program knows, made from its compiled tables. `npm run generate` writes them;
-// test/wire/generated.test.ts fails when one is not current.
+// test/quick/wire/generated.test.ts fails when one is not current.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,29 +1,34 @@
-// `npm test [-- FILE …]`: builds, runs every test and ends with the line "N passed, N failed, N skipped".
-// Three groups run side by side: clusters of real processes, two at a time, the longest first (ava.config.js); other tests that
-// wait for something, one at a time; and, at low priority, tests that only compute. At the end a crowd of TSAs and then 1,000
-// simulated worlds get all processors: beside the crowd, a process of another test needs seconds for what takes a tenth of one.
+// `npm test [-- FILE …]` runs test/quick, and `npm run test:all` also test/slow. Both build first, report their progress, and end
+// with the line "N passed, N failed, N skipped".
+// Clusters of real processes run beside the other tests, the longest first (ava.config.js). A crowd of TSAs
+// and the campaign of simulated worlds need every processor, so they run last, one after the other.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
-import { join, relative, sep } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
 
-const usage = 'usage: npm test [-- FILE …]; FILE is a source, such as test/raft/log.test.ts';
-const { positionals: sources } = readCommandLine(usage);
+const usage =
+  'usage: npm test [-- FILE …], or npm run test:all; FILE is a source, such as test/quick/raft/log.test.ts';
+const { values, positionals: sources } = readCommandLine(usage, { all: { type: 'boolean' } });
 const root = join(import.meta.dirname, '..');
+const compiled = join(root, 'dist', 'test');
 const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
 const totals = { passed: 0, failed: 0, skipped: 0 };
 const started = performance.now();
 const runners = new Set();
-const secondsSince = (begun) => ((performance.now() - begun) / 1000).toFixed(1);
+const secondsSince = (begun) => ((performance.now() - begun) / 1000).toFixed(0);
+
+const PROGRESS_INTERVAL_MS = 20_000;
+/** Test files that share one process. More would save little, and leave one long process running alone at the end. */
+const FILES_PER_PROCESS = 12;
 
 /** The log output (figures) of these files is printed for passing tests, too. */
 const figures = /- (.*› )?(scene|laboratory)[^›]* › /;
 
 /** Runs ava on the files, prints each failed or skipped test as one block, and adds to the totals. */
-function runGroup(name, files, options, { inTheGaps = false } = {}) {
+function runGroup(name, files, options) {
   if (files.length === 0) return Promise.resolve();
   const begun = performance.now();
   const child = spawn(process.execPath, [ava, '--tap', ...options, ...files], {
@@ -33,7 +38,6 @@ function runGroup(name, files, options, { inTheGaps = false } = {}) {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   runners.add(child);
-  if (inTheGaps && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   let counted = 0;
   let failed = 0;
   /** The result that is being read, with the lines that belong to it. */
@@ -78,51 +82,64 @@ function runGroup(name, files, options, { inTheGaps = false } = {}) {
   });
 }
 
-function testFiles(folder) {
-  return (
-    readdirSync(folder, { recursive: true })
-      .filter((name) => name.endsWith('.test.js'))
-      .map((name) => join(folder, name))
-      // A file whose source is gone is a leftover of an earlier build.
-      .filter((path) => existsSync(path.replace(join(root, 'dist'), root).replace(/\.js$/, '.ts')))
-      .sort()
-  );
-}
+/** The compiled test files of a tier. They are found by their sources, because dist/ keeps the leftovers of earlier builds. */
+const filesOf = (tier) =>
+  readdirSync(join(root, 'test', tier), { recursive: true })
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => join(compiled, tier, name.replace(/\.ts$/, '.js')))
+    .sort();
 
 /** Process handlers and hooks would affect all tests in the process, so a file with any of them gets a process of its own. */
-const needsItsOwn = /\bprocess\.on\(|\btest\.(before|after)/;
-const waits = /\b(async |await |new Promise|Promise\.|set(Timeout|Immediate|Interval)\()|\.then\(/;
+const needsOwnProcess = /\bprocess\.on\(|\btest\.(serial\.)?(before|after)/;
 
-/**
- * Starting a process takes half a second of processor time, more than most tests need: the files of a room share one. Files whose
- * tests wait share another one, in which one test runs at a time.
- */
-function sharingProcesses(files) {
-  const folder = join(root, 'dist', 'test', 'rooms');
+/** Starting a process takes more processor time than most test files need, so the files of a folder share processes. */
+function shareProcesses(files) {
+  const folder = join(compiled, 'shared');
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder);
-  const shared = new Map();
-  const own = [];
-  for (const path of files) {
-    const text = readFileSync(path, 'utf8');
-    const room = relative(join(root, 'dist', 'test'), path).split(sep)[0];
-    const name = waits.test(text) ? `${room}-waiting` : room;
-    if (needsItsOwn.test(text)) own.push(path);
-    else shared.set(name, [...(shared.get(name) ?? []), path]);
+  const own = files.filter((path) => needsOwnProcess.test(readFileSync(path, 'utf8')));
+  const byFolder = new Map();
+  for (const path of files.filter((path) => !own.includes(path))) {
+    const name = relative(compiled, dirname(path)).replaceAll(sep, '-');
+    byFolder.set(name, [...(byFolder.get(name) ?? []), path]);
   }
-  const written = [...shared].map(([name, paths]) => {
-    const file = join(folder, `${name}.test.js`);
-    writeFileSync(
-      file,
-      paths.map((path) => `import '${relative(folder, path).replaceAll(sep, '/')}';\n`).join(''),
-    );
-    return file;
-  });
-  const isWaiting = (file) => file.endsWith('-waiting.test.js');
-  return {
-    waiting: [...written.filter(isWaiting), ...own],
-    busy: written.filter((file) => !isWaiting(file)),
-  };
+  const shared = [];
+  for (const [name, paths] of byFolder) {
+    for (let part = 1; paths.length > 0; part++) {
+      const imports = paths
+        .splice(0, FILES_PER_PROCESS)
+        .map((path) => `import '${relative(folder, path).replaceAll(sep, '/')}';\n`);
+      shared.push(join(folder, `${name}-${part}.test.js`));
+      writeFileSync(shared.at(-1), imports.join(''));
+    }
+  }
+  return [...shared, ...own];
+}
+
+/** Processes at a time. The slow tier is mostly clusters, each of which is several processes already. */
+const concurrency = {
+  quick: { clusters: 1, units: 3 },
+  slow: { clusters: 2, units: 1 },
+  named: { clusters: 2, units: 2 },
+};
+
+async function runTier(tier, files) {
+  const crowd = files.filter((path) => /cluster.crowd\.test\.js$/.test(path));
+  const worlds = files.filter((path) => /simulation.worlds\.test\.js$/.test(path));
+  const clusters = files.filter((path) => dirname(path).endsWith(`${sep}cluster`) && !crowd.includes(path));
+  const units = files.filter((path) => ![crowd, clusters, worlds].some((group) => group.includes(path)));
+  // The timeout bounds the time without any result.
+  const options = (processes) => ['--concurrency', String(processes), '--timeout', '30m'];
+  await Promise.all([
+    runGroup(`${tier} clusters`, clusters, options(concurrency[tier].clusters)),
+    // Within a process one test runs at a time, so that none delays the timers of another.
+    runGroup(`${tier} units`, tier === 'named' ? units : shareProcesses(units), [
+      ...options(concurrency[tier].units),
+      '--serial',
+    ]),
+  ]);
+  await runGroup('crowd', crowd, options(1));
+  await runGroup('simulated worlds', worlds, options(1));
 }
 
 const missing = sources.find((path) => !existsSync(join(root, path)));
@@ -141,21 +158,13 @@ whenNpmEnds(interrupted, parent);
 if (process.env.NODE_EXTRA_CA_CERTS) process.env.TAA_TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
 delete process.env.NODE_EXTRA_CA_CERTS;
 const named = sources.map((path) => join(root, 'dist', path.replace(/\.ts$/, '.js')));
-const all = named.length > 0 ? named : testFiles(join(root, 'dist', 'test'));
-const crowd = all.filter((path) => /cluster.crowd\.test\.js$/.test(path));
-const cluster = all.filter((path) => path.includes(join('test', 'cluster')) && !crowd.includes(path));
-const worlds = all.filter((path) => /simulation.worlds\.test\.js$/.test(path));
-const rest = all.filter((path) => ![crowd, cluster, worlds].some((group) => group.includes(path)));
-const { waiting, busy } = named.length > 0 ? { waiting: rest, busy: [] } : sharingProcesses(rest);
-// Time without any result. What runs in the gaps may get a twentieth of a processor.
-const twoAtATime = ['--concurrency', '2', '--timeout', '30m'];
-await Promise.all([
-  runGroup('clusters', cluster, twoAtATime),
-  runGroup('units that wait', waiting, ['--concurrency', '1', '--serial', '--timeout', '5m']),
-  runGroup('units', busy, twoAtATime, { inTheGaps: true }),
-]);
-await runGroup('crowd', crowd, ['--timeout', '20m']);
-await runGroup('simulated worlds', worlds, ['--timeout', '20m']);
+const progress = setInterval(
+  () => console.log(`# after ${secondsSince(started)} s: ${totals.passed} tests have passed`),
+  PROGRESS_INTERVAL_MS,
+);
+if (named.length > 0) await runTier('named', named);
+else for (const tier of values.all ? ['quick', 'slow'] : ['quick']) await runTier(tier, filesOf(tier));
+clearInterval(progress);
 console.log(`# all: ${secondsSince(started)} s`);
 console.log(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);
 process.exitCode = totals.failed > 0 ? 1 : 0;

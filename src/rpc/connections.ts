@@ -1,7 +1,7 @@
 /**
  * The connections of a listener. grpc-js (pinned to 1.14.7) does not limit them, leaves errors of `accept` unhandled and, with
  * channelz disabled, does not close the remaining ones in a forced shutdown. All this is done here, through its private fields. If
- * these change, the functions do nothing, and test/rpc/connections.test.ts fails.
+ * these change, the functions do nothing, and test/quick/rpc/connections.test.ts fails.
  */
 
 import type { Server } from '@grpc/grpc-js';

@@ -3,7 +3,7 @@
  * client does not read, it is never sent, and the stream with its buffers would live as long as the connection.
  *
  * grpc-js (pinned to 1.14.7) has no API for this: the stream is found through private fields. If these change, the functions do
- * nothing, and test/rpc/sessions.test.ts fails.
+ * nothing, and test/quick/rpc/sessions.test.ts fails.
  */
 
 import { constants } from 'node:http2';

@@ -4,7 +4,7 @@
  * A closed channel of grpc-js (1.14.7) may still connect: after the backoff of a dial that had just failed, or when its address
  * is resolved only after the channel was closed. That leaves a connection without an owner, which is kept alive by pings, is closed
  * by neither side, and keeps a server from shutting down. grpc-js calls the credentials before it dials and again once TCP is
- * connected, and both are used here to stop it. Test: test/wire/clients.test.ts.
+ * connected, and both are used here to stop it. Test: test/quick/wire/clients.test.ts.
  */
 
 import type { Socket } from 'node:net';

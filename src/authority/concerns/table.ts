@@ -3,7 +3,7 @@
  * on its console and in its monthly report. The last two show whatever src/history/concerns reads from the records listed here.
  *
  * Nothing can be forgotten in one of them: the compiler demands a line here for every record type and every notice kind, and a reader
- * for every kind of concern. test/history/concerns.test.ts demands a scenario for each, which must reach all three.
+ * for every kind of concern. test/quick/history/concerns.test.ts demands a scenario for each, which must reach all three.
  */
 
 import type { NoticeKind } from '../subscribers/notice-kinds.js';

@@ -4,7 +4,7 @@
  *
  * grpc-js (pinned to 1.14.7) gives a running server new credentials through `updateSecureContextOptions`. To let an expired member in, its
  * TLS listener is reached through a private field. If that changes, expired members are refused as before, and
- * test/rpc/expired-members.test.ts fails.
+ * test/quick/rpc/expired-members.test.ts fails.
  */
 
 import type { Socket } from 'node:net';

@@ -1,3 +1,0 @@
-import { testUpgradeFrom } from './upgrade.js';
-
-testUpgradeFrom(6);

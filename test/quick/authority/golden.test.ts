@@ -1,0 +1,98 @@
+/**
+ * Golden histories of the released state machine versions: what was committed, and which records and which state came of
+ * it. Every later program must make the same bytes. The releases themselves wrote the files, which are never made anew.
+ * A history whose name ends in `.raised` was born at version 5; the others were born at the version of their folder.
+ */
+
+import { orderNames } from '../../../src/authority/orders/index.js';
+import { readFileSync, readdirSync } from 'node:fs';
+import test from 'ava';
+import { decodeCommand, encodeCommand } from '../../../src/authority/commands/commands.js';
+import { recordCatalogue } from '../../../src/authority/records.js';
+import { openSeal } from '../../../src/authority/commands/seal.js';
+import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { testimonyKinds, testimonySince6, testimonySince7 } from '../../../src/authority/commands/node-commands.js';
+import { decode, type CborMap } from '../../../src/base/cbor.js';
+import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
+import { fixture } from '../../support/verify/fixtures.js';
+import { hex } from '../../support/verify/random.js';
+import { bornAt, directoryOf } from '../../support/authority/cluster.js';
+import { decodeStory, replay } from '../../support/authority/recorded-story.js';
+
+const storiesOf = (version: number) =>
+  readdirSync(fixture(`formats/version-${version}`)).map((file) => {
+    const story = decodeStory(readFileSync(fixture(`formats/version-${version}/${file}`)));
+    return [file.replace('.cbor', ''), story, version] as const;
+  });
+const stories = storiesOf(5);
+
+for (const [title, story, version] of [...stories, ...storiesOf(6)]) {
+  test(`at version ${version}, the history ${title} gives the records and the state of its release`, (t) => {
+    const cluster = bornAt(title.endsWith('.raised') ? 5 : version);
+    replay(cluster, story, (entry) => {
+      // A restart from an image in the middle of the story changes nothing either.
+      if (entry === Math.floor(story.entries.length / 2)) cluster.restart();
+    });
+    const other = cluster.leaves.findIndex(
+      (leaf, i) => hex(leaf) !== hex(story.records[i] ?? new Uint8Array(0)),
+    );
+    t.is(other, -1, `record ${other} is another`);
+    t.is(cluster.leaves.length, story.records.length);
+    t.is(hex(cluster.authority.snapshot()), hex(story.state));
+  });
+}
+
+test('golden commands decode and encode to the same bytes', (t) => {
+  const kinds = new Set<string>();
+  for (const [title, { entries }] of stories) {
+    if (title === 'random') continue;
+    for (const { payload, isConfiguration } of entries) {
+      const decoded = isConfiguration ? null : decodeCommand(payload, SUPPORTED_VERSION);
+      if (decoded?.ok !== true) continue;
+      const { node, nonce, command, happened } = decoded.envelope;
+      t.is(hex(encodeCommand(node, nonce, command, happened)), hex(openSeal(payload).payload), command.kind);
+      kinds.add(command.kind);
+    }
+  }
+  t.deepEqual(
+    [...testimonyKinds, 'signed'].filter((kind) => !kinds.has(kind)),
+    [...testimonySince6, ...testimonySince7],
+  );
+});
+
+test('the golden records hold one of each of the 39 types that a cluster at version 5 records', (t) => {
+  const types = new Set(
+    stories.flatMap(([, { records }]) => records).map((leaf) => (decode(leaf) as CborMap).get('type')),
+  );
+  t.is(recordCatalogue.filter(({ type }) => types.has(type)).length, types.size, 'each is still known');
+  t.is(types.size, 39);
+});
+
+test('the golden recovery file is read and encodes to the same bytes', (t) => {
+  const file = readFileSync(fixture('formats/recovery.cbor'));
+  const recovery = decodeRecovery(file);
+  t.is(hex(encodeRecovery(recovery)), hex(file));
+  const { act, cluster } = decodeRecoveryOrder(recovery.order.statement);
+  t.deepEqual(
+    { ...act, cluster, incarnation: hex(act.incarnation) },
+    {
+      command: 'recoverCluster',
+      cluster: 'taa.test',
+      node: 'n1',
+      incarnation: hex(directoryOf('n1')),
+      lastIndex: 13,
+      lastTerm: 1,
+      reason: 'the sites of n2 and w1 burnt down',
+    },
+  );
+});
+
+test('the pages about formats name every record type, command and order', (t) => {
+  const evidence = ['formats.md', 'access.md']
+    .map((page) => readFileSync(fixture(`../../docs/${page}`), 'utf8'))
+    .join();
+  const internal = readFileSync(fixture('../../docs/node-formats.md'), 'utf8');
+  for (const name of [...recordCatalogue.map(({ type }) => type), ...orderNames])
+    t.true(evidence.includes(`\`${name}\``), name);
+  for (const name of testimonyKinds) t.true(internal.includes(`\`${name}\``), name);
+});

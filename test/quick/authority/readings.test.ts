@@ -1,0 +1,28 @@
+/** Who reads what the log holds of others is on record. */
+
+import test from 'ava';
+import { Cluster, clusterId } from '../../support/authority/cluster.js';
+import { raised } from '../../support/authority/people-story.js';
+
+const reading = (name: string) =>
+  ({
+    kind: 'logRead',
+    identity: `taa://${clusterId}/auditor/${name}`,
+    count: 3,
+    address: '192.0.2.1:7',
+  }) as const;
+
+test('a reader is on record, and whether anybody ever registered them', (t) => {
+  const cluster = raised(6);
+  const registered = ['audrey', 'eve'].map((name) => {
+    const [record] = cluster.propose('n1', reading(name)).records;
+    t.is(record?.get('count'), 3);
+    return record?.get('registered');
+  });
+  t.deepEqual(registered, [true, false]);
+});
+
+test('before version 6 of the state machine nobody knows of it', (t) => {
+  const { accepted, reason } = new Cluster().propose('n1', reading('eve'));
+  t.deepEqual([accepted, reason], [false, 'MALFORMED']);
+});

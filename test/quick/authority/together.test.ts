@@ -1,0 +1,195 @@
+/** Several testimonies of a node in one entry, under one seal: from state machine version 6 on. */
+
+import test from 'ava';
+import { encodeCommand, type Command } from '../../../src/authority/commands/commands.js';
+import {
+  joined,
+  MOST_TOGETHER,
+  SEAL_LASTS,
+  sealed,
+  sealedTogether,
+  toBeSealed,
+  toBeSealedTogether,
+} from '../../../src/authority/commands/seal.js';
+import { hexOf } from '../../../src/base/bytes.js';
+import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
+import {
+  bornAt,
+  eventsOf,
+  factsOf,
+  keyOf,
+  keysOf,
+  signLine,
+  typesOf,
+  type Cluster,
+  type Step,
+} from '../../support/authority/cluster.js';
+
+const nonceOf = (number: number): Uint8Array => new Uint8Array(16).fill(number);
+
+/** Commands of `node`, with the nonces 1, 2, 3 …, as it proposes them. */
+function together(cluster: Cluster, commands: readonly Command[], node = 'n1', signer = node): Uint8Array {
+  const payload = joined(commands.map((command, i) => encodeCommand(node, nonceOf(i + 1), command)));
+  const message = toBeSealedTogether(payload, cluster.index);
+  return sealedTogether(payload, cluster.index, signLine(ed25519Spki(keysOf(signer).logKey), message));
+}
+
+/** By nonce: what each proposer is told. */
+const answersOf = (step: Step): readonly string[] =>
+  step.events.flatMap((event) => {
+    if (event.kind === 'accepted') return [`${event.nonce[0]} accepted`];
+    return event.kind === 'refused' ? [`${event.nonce[0]} ${event.reason}`] : [];
+  });
+
+const measure = (device: string, name: string): Command => ({
+  kind: 'measure',
+  facts: factsOf(device, name, 1, 0n),
+});
+
+test('the bytes of a common seal', (t) => {
+  const payload = joined([Uint8Array.of(0xa0), Uint8Array.of(0xa1, 1, 2)]);
+  t.is(hexOf(payload), '00000001a000000003a10102');
+  t.is(
+    hexOf(sealedTogether(payload, 5, new Uint8Array(64).fill(7))),
+    `02${'07'.repeat(64)}0000000000000005${hexOf(payload)}`,
+  );
+  t.is(
+    hexOf(toBeSealedTogether(payload, 5)),
+    `${Buffer.from('taa testimonies v1\0').toString('hex')}0000000000000005${hexOf(payload)}`,
+  );
+});
+
+test('each command has its own outcome: one that is refused does not keep the others from taking effect', (t) => {
+  const cluster = bornAt(6);
+  const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const unknown: Command = { kind: 'void', device: one, sequence: 9, reason: 'CLOCK_DISRUPTED' };
+  const step = cluster.applyPayload(together(cluster, [measure(one, 'tsa1'), unknown, measure(two, 'tsa2')]));
+  t.deepEqual(answersOf(step), ['1 accepted', '2 AUDIT_UNKNOWN', '3 accepted']);
+  t.deepEqual(typesOf(step), ['measurement', 'refused', 'measurement']);
+  t.is(eventsOf(step, 'accepted')[1]?.leaf, cluster.audit(two, 1).leaf);
+  t.true(step.boundary);
+});
+
+test('a confirmation and the certificate that rests on it are one entry; the records are those of two', (t) => {
+  const cluster = bornAt(6);
+  const device = cluster.device('tsa1');
+  cluster.measure('n1', factsOf(device, 'tsa1', 1, 0n));
+  const audit = cluster.audit(device, 1);
+  const { facts, sequence } = audit;
+  const { run, clockEpoch: epoch, clockSamples, peerRounds } = facts;
+  const confirm: Command = {
+    kind: 'confirm',
+    device,
+    sequence,
+    run,
+    epoch,
+    samples: clockSamples + 1,
+    peerRounds,
+  };
+  const der = cluster.certificate({ ...audit, stage: 'confirmed', confirmedBy: 'reference' }, keyOf('n1'));
+  const issue: Command = { kind: 'issue', device, sequence, der };
+  const without = cluster.applyPayload(together(cluster, [issue]));
+  t.deepEqual(answersOf(without), ['1 NOT_CONFIRMED']);
+  const step = cluster.applyPayload(together(cluster, [confirm, issue]));
+  t.deepEqual(typesOf(step), ['confirmation', 'certificate']);
+  t.is(cluster.audit(device, 1).outcome?.kind, 'certified');
+});
+
+test('what is committed twice takes effect once, and a seal lasts as long as that is remembered', (t) => {
+  const cluster = bornAt(6);
+  const device = cluster.device('tsa1');
+  const stranger: Command = { kind: 'void', device, sequence: 9, reason: 'CLOCK_DISRUPTED' };
+  const payload = together(cluster, [measure(device, 'tsa1'), stranger]);
+  const sealedAt = cluster.index;
+  cluster.applyPayload(payload);
+  const again = cluster.applyPayload(payload);
+  t.deepEqual([again.leaves, again.events], [[], []], 'nor is the refusal recorded twice');
+  cluster.index = sealedAt + SEAL_LASTS;
+  t.deepEqual(answersOf(cluster.applyPayload(together(cluster, [stranger]))), ['1 AUDIT_UNKNOWN']);
+  const late = together(cluster, [stranger]);
+  cluster.index += SEAL_LASTS;
+  t.deepEqual(answersOf(cluster.applyPayload(late)), ['1 SEAL_OUTDATED']);
+});
+
+test('nobody speaks for another node, and nothing is taken out of what was sealed together, or put into it', (t) => {
+  const cluster = bornAt(6);
+  const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const commands = [measure(one, 'tsa1'), measure(two, 'tsa2')];
+  const forged = cluster.applyPayload(together(cluster, commands, 'n1', 'n2'));
+  t.deepEqual(answersOf(forged), ['1 NOT_SIGNED_BY_NODE', '2 NOT_SIGNED_BY_NODE']);
+
+  const payloads = commands.map((command, i) => encodeCommand('n1', nonceOf(i + 1), command));
+  const both = joined(payloads);
+  const sign = (message: Uint8Array): Uint8Array => signLine(ed25519Spki(keysOf('n1').logKey), message);
+  const signature = sign(toBeSealedTogether(both, cluster.index));
+  for (const other of [joined(payloads.slice(0, 1)), joined([...payloads, ...payloads])])
+    t.true(
+      answersOf(cluster.applyPayload(sealedTogether(other, cluster.index, signature))).every((answer) =>
+        answer.endsWith('NOT_SIGNED_BY_NODE'),
+      ),
+    );
+  const alone = payloads[0] as Uint8Array;
+  t.is(cluster.applyPayload(sealed(alone, cluster.index, signature)).reason, 'NOT_SIGNED_BY_NODE');
+  const single = sign(toBeSealed(joined([alone]), cluster.index));
+  const asSeveral = sealedTogether(joined([alone]), cluster.index, single);
+  t.is(cluster.applyPayload(asSeveral).reason, 'NOT_SIGNED_BY_NODE', 'one seal is no seal of the other kind');
+
+  const mixed = joined([alone, encodeCommand('n2', nonceOf(2), measure(two, 'tsa2'))]);
+  const ofTwo = sealedTogether(mixed, cluster.index, sign(toBeSealedTogether(mixed, cluster.index)));
+  t.deepEqual(answersOf(cluster.applyPayload(ofTwo)), ['1 accepted', '2 NOT_SIGNED_BY_NODE']);
+});
+
+test('restrictions, orders and laboratory records stand alone', (t) => {
+  const cluster = bornAt(6);
+  const commands: readonly Command[] = [
+    { kind: 'clockAnomaly', code: 'x', source: '', detail: '' },
+    { kind: 'labAppend', items: [Uint8Array.of(1)] },
+    { kind: 'stateDigest' },
+    { kind: 'checkpoint' },
+  ];
+  t.deepEqual(
+    answersOf(cluster.applyPayload(together(cluster, commands))),
+    commands.map((_, i) => `${i + 1} MALFORMED`),
+  );
+});
+
+test('before version 6 such an entry is no command', (t) => {
+  const cluster = bornAt(5);
+  const device = cluster.device('tsa1');
+  const step = cluster.applyPayload(together(cluster, [measure(device, 'tsa1')]));
+  t.is(step.reason, 'MALFORMED');
+  t.deepEqual(typesOf(step), ['refused']);
+});
+
+test('bytes that only begin like several payloads are refused, and never throw', (t) => {
+  const cluster = bornAt(6);
+  const whole = together(cluster, [measure(cluster.device('tsa1'), 'tsa1')]);
+  for (const length of [1, 40, 73, 74, 76, 77, 80, whole.length - 1]) {
+    const step = cluster.applyPayload(whole.slice(0, length));
+    t.is(step.reason, 'MALFORMED', `${length}`);
+  }
+});
+
+test('an entry has at most 64 commands: one with more is a single refusal, however many it claims to hold', (t) => {
+  const cluster = bornAt(6);
+  const unknown: Command = {
+    kind: 'void',
+    device: cluster.device('tsa1'),
+    sequence: 9,
+    reason: 'CLOCK_DISRUPTED',
+  };
+  const full = Array.from({ length: 64 }, () => unknown);
+  t.is(
+    MOST_TOGETHER,
+    full.length,
+    'a rule of the log: another number would make other records of the same entries',
+  );
+  t.is(cluster.applyPayload(together(cluster, full)).leaves.length, 64);
+  const oneMore = cluster.applyPayload(together(cluster, [...full, unknown]));
+  t.deepEqual([oneMore.reason, typesOf(oneMore)], ['MALFORMED', ['refused']]);
+
+  // Four zeros are an empty command, which needs no key.
+  const empty = new Uint8Array(4 * 100_000);
+  const flood = cluster.applyPayload(sealedTogether(empty, cluster.index, new Uint8Array(64)));
+  t.deepEqual([flood.reason, typesOf(flood)], ['MALFORMED', ['refused']]);
+});

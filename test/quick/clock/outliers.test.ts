@@ -1,0 +1,119 @@
+/** One server of several is wrong: the clock is disrupted once, and goes on with the others. */
+
+import test from 'ava';
+import type { TransitionEvent } from '../../../src/clock/core/events.js';
+import { OutlierWatch } from '../../../src/clock/core/sources/outlier-monitor.js';
+import { profiles } from '../../../src/clock/core/profile.js';
+import type { Sample } from '../../../src/clock/core/sample.js';
+import { monoNs, NS_PER_MS } from '../../../src/time/types.js';
+import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
+
+const HOUR = 3_600_000_000_000n;
+const addresses = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, i) => `192.0.2.${i + 1}`);
+
+function warmWorld(count: number): SimulatedWorld {
+  const world = new SimulatedWorld({
+    seed: 5,
+    profile: profiles['public-nict'],
+    addresses: addresses(count),
+  });
+  world.server().path = symmetricPath(4n * NS_PER_MS, NS_PER_MS / 20n);
+  world.run(2n * HOUR);
+  return world;
+}
+
+const disruptions = (world: SimulatedWorld): readonly TransitionEvent[] =>
+  world.events.filter(
+    (e): e is TransitionEvent => e.kind === 'transition' && (e.to === 'disrupted' || e.to === 'quarantined'),
+  );
+const leftAlone = (world: SimulatedWorld): readonly string[] =>
+  world.discipline.sourceStatus()[0]?.refusals.map(({ address }) => address) ?? [];
+
+for (const count of [3, 4, 6]) {
+  test(`one of ${count} addresses is 20 ms off: it is named, and left alone for a day at a time`, (t) => {
+    const world = warmWorld(count);
+    world.server().errorAt.set('192.0.2.2', 20n * NS_PER_MS);
+    world.run(20n * HOUR);
+    t.is(disruptions(world).length, 1);
+    t.regex(
+      disruptions(world)[0]?.detail ?? '',
+      /^nict \(192\.0\.2\.2\) is at least \d+ ns (ahead of|behind) what this clock knows/,
+    );
+    t.deepEqual(leftAlone(world), ['192.0.2.2']);
+    t.true(
+      world.events.some(
+        (e) => e.kind === 'anomaly' && /192\.0\.2\.2 is contradicted by 192.* and 192/.test(e.detail),
+      ),
+    );
+    world.run(8n * HOUR);
+    t.is(disruptions(world).length, 2, 'the next day it is asked again');
+    world.server().errorAt.clear();
+    const before = world.events.length;
+    world.run(30n * HOUR);
+    t.is(disruptions(world).length, 2);
+    t.true(
+      world.events.slice(before).some((e) => e.kind === 'comparison' && e.address === '192.0.2.2'),
+      'once it is right it is used again',
+    );
+  });
+}
+
+test('a wrong server that a cold clock hears first is found out as well', (t) => {
+  const profile = profiles['public-nict'];
+  const world = new SimulatedWorld({ seed: 5, profile, addresses: addresses(4) });
+  world.server().errorAt.set('192.0.2.1', 20n * NS_PER_MS);
+  world.run(HOUR);
+  t.deepEqual(leftAlone(world), ['192.0.2.1']);
+  t.true(disruptions(world).every(({ to }) => to === 'disrupted'));
+  t.is(world.reading().state, 'synchronised');
+});
+
+test('a server that is wrong when the line is back after an outage is found out, whoever answers first', (t) => {
+  for (let seed = 1; seed <= 24; seed++) {
+    const profile = profiles['public-nict'];
+    const world = new SimulatedWorld({ seed, profile, addresses: addresses(4) });
+    world.server().path = symmetricPath(4n * NS_PER_MS, NS_PER_MS / 2n);
+    // At every second one the outage begins with the clock, and has used up the budget.
+    if (seed % 2 === 0) world.run(2n * HOUR);
+    world.server().up = false;
+    world.server().errorAt.set('192.0.2.2', 100n * NS_PER_MS);
+    world.run(3n * HOUR + (BigInt(seed) * HOUR) / 60n);
+    world.server().up = true;
+    world.run(3n * HOUR);
+    t.regex(world.reading().state, /synchronised|holdover/, `seed ${seed}`);
+    t.deepEqual(leftAlone(world), ['192.0.2.2'], `seed ${seed}`);
+  }
+});
+
+test('when it is the host that jumped, or two addresses contradict each other, nobody is left alone', (t) => {
+  const jumped = warmWorld(4);
+  jumped.pause(50n * NS_PER_MS);
+  jumped.run(HOUR);
+  t.is(disruptions(jumped).length, 1);
+  t.deepEqual(leftAlone(jumped), []);
+  const two = warmWorld(2);
+  two.server().errorAt.set('192.0.2.2', 20n * NS_PER_MS);
+  two.run(HOUR);
+  t.is(two.reading().state, 'quarantined');
+  t.deepEqual(leftAlone(two), []);
+});
+
+/** Exact to 0.1 ms: TAI − mono is `offset`. */
+const sample = (offset: bigint): Sample => ({
+  ...{ m1: monoNs(0n), m4: monoNs(100_000n), mid: monoNs(50_000n) },
+  ...{ lo: offset - 50_000n, hi: offset + 50_000n, theta: offset, delay: 100_000n, error: 0n },
+  ...{ leapIndicator: 0, stratum: 1 },
+});
+
+test('two addresses that are equally wrong do not have a right one left alone, although they are heard first', (t) => {
+  const watch = new OutlierWatch(15_000n);
+  const [right, wrong] = [sample(0n), sample(20n * NS_PER_MS)];
+  const heard = (address: string, said: Sample): boolean => watch.heard(address, said, 6) !== null;
+  watch.accuse('nict', '192.0.2.1', right);
+  t.false(heard('192.0.2.2', wrong));
+  t.false(heard('192.0.2.3', wrong));
+  watch.accuse('nict', '192.0.2.2', wrong);
+  const found = [1, 4, 5, 6].map((last) => heard(`192.0.2.${last}`, right));
+  t.deepEqual(found, [false, false, false, true]);
+});

@@ -1,0 +1,295 @@
+/** taactl for those who run the cluster: its nodes and clocks, as a table and as JSON, and how wrong input is refused. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { parse } from 'yaml';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '../../../src/time/leap-table.js';
+import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../../support/time/transfer-files.js';
+import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
+import { until } from '../../support/cluster/until.js';
+import { commandLine, connection } from '../../support/cluster/command-line.js';
+
+let directory: string;
+let cluster: LabCluster;
+let asAdmin: ReturnType<typeof commandLine>;
+
+const file = (name: string): string => join(directory, name);
+
+test.before(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'taactl-cluster-'));
+  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+  asAdmin = commandLine(cluster);
+});
+
+test.after.always(async () => {
+  await (cluster as LabCluster | undefined)?.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+test.serial('status, node list and clock status: one table, one document', async (t) => {
+  const table = await asAdmin('status');
+  t.is(table.code, 0, table.err);
+  t.regex(table.out, /^NODE +SITE +ROLE/m);
+  t.regex(table.out, /laboratory: not UTC\(NICT\)/);
+  const status = (await asAdmin('status', '--output', 'json')).json();
+  t.is(status['cluster'], cluster.files.plan.clusterId);
+  t.true(cluster.names.includes(status['leader'] as string));
+  t.regex(status['logSize'] as string, /^\d+$/, '64-bit numbers are decimal strings');
+  const nodes = status['nodes'] as { node: string; role: string; root: string; reachable: boolean }[];
+  t.deepEqual(
+    nodes.map(({ node, reachable }) => [node, reachable]),
+    cluster.names.map((name) => [name, true]),
+  );
+  t.is(nodes.filter(({ role }) => role === 'leader').length, 1);
+  t.regex(nodes[0]?.root ?? '', /^[0-9a-f]{64}$/);
+  const yaml = parse((await asAdmin('status', '-o', 'yaml')).out) as object;
+  t.like(yaml, { cluster: cluster.files.plan.clusterId });
+  t.deepEqual(Object.keys(yaml), Object.keys(status), 'the same document');
+
+  const members = (await asAdmin('node', 'list', '-o', 'json')).json()['nodes'] as {
+    node: string;
+    kind: string;
+  }[];
+  t.deepEqual(
+    members.map(({ node, kind }) => `${node} ${kind}`).sort(),
+    cluster.names.map((n) => `${n} full`).sort(),
+  );
+  t.regex((await asAdmin('node', 'list')).out, /^NODE +SITE +KIND +TAKES PART AS +LEADS/);
+
+  const clocks = (await asAdmin('clock', 'status', '-o', 'json')).json()['nodes'] as {
+    state: string;
+    now: { earliestTaiNs: string; latestTaiNs: string };
+    sources: { role: string }[];
+  }[];
+  t.is(clocks.length, 3);
+  for (const { now } of clocks) t.true(BigInt(now.earliestTaiNs) <= BigInt(now.latestTaiNs));
+  t.regex(
+    (await asAdmin('clock', 'status')).out,
+    /serves in[^]*questions left[^]*laboratory reference[^]*peer - node/i,
+  );
+});
+
+test.serial(
+  'without the leader among the endpoints the others looked lost: unknown is unknown, and the leader is named',
+  async (t) => {
+    const leader = (await asAdmin('status', '-o', 'json')).json()['leader'] as string;
+    const others = cluster.names.filter((name) => name !== leader);
+    const ports = new Map([...cluster.ports].filter(([name]) => name !== leader));
+    const asked = commandLine(cluster, { ports });
+    const nodes = (await asked('node', 'list', '-o', 'json')).json()['nodes'] as Record<string, unknown>[];
+    for (const row of nodes) {
+      t.is(row['lag'], null);
+      if (row['node'] !== others[0]) t.like(row, { recentlyActive: null, matchIndex: null, standing: null });
+    }
+    const remedy = new RegExp(`${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT`);
+    t.regex((await asked('node', 'list')).out, remedy);
+    const transfer = await asked('node', 'transfer-leader', others[0] ?? '');
+    t.is(transfer.code, 3);
+    t.regex(transfer.err, remedy);
+  },
+);
+
+test.serial('leadership cannot go to nobody, nor to who has it: refused with the reason', async (t) => {
+  const leader = (await asAdmin('status', '-o', 'json')).json()['leader'] as string;
+  const toNobody = await asAdmin('node', 'transfer-leader', 'nowhere');
+  t.is(toNobody.code, 2);
+  t.regex(
+    toNobody.err,
+    /nowhere is no voter that runs, and cannot lead; those that could are [a-z]+, [a-z]+$/m,
+  );
+  const toItself = await asAdmin('node', 'transfer-leader', leader);
+  t.is(toItself.code, 2);
+  t.regex(toItself.err, /leads already/);
+});
+
+test.serial(
+  'the leader goes to the site that an administrator prefers; status and node list name it',
+  async (t) => {
+    const status = async () =>
+      (await asAdmin('status', '-o', 'json')).json() as {
+        leader: string | null;
+        preferredSite: string | null;
+        nodes: { node: string; site: string }[];
+      };
+    const { leader, nodes } = await status();
+    const wanted = nodes.find(({ node }) => node !== leader);
+    const site = wanted?.site ?? '';
+    for (const neither of [[], [site, '--none']]) {
+      const refused = await asAdmin('node', 'prefer-site', ...neither);
+      t.is(refused.code, 2);
+      t.regex(refused.err, /give either a site, or --none/);
+    }
+    const unknown = await asAdmin('node', 'prefer-site', 'nowhere');
+    t.is(unknown.code, 1);
+    t.regex(unknown.err, /SITE_UNKNOWN: nobody could lead at nowhere: .*; name one of /);
+
+    const ordered = await asAdmin('node', 'prefer-site', site);
+    t.is(ordered.code, 0, ordered.err);
+    await until('the preferred site leads', async () => (await status()).leader === wanted?.node);
+    t.is((await status()).preferredSite, site);
+    for (const command of [['status'], ['node', 'list']])
+      t.regex((await asAdmin(...command)).out, new RegExp(`^preferred site +${site}$`, 'm'));
+
+    t.is((await asAdmin('node', 'prefer-site', '--none')).code, 0);
+    t.is((await status()).preferredSite, null);
+    t.notRegex((await asAdmin('node', 'list')).out, /preferred/);
+  },
+);
+
+test.serial(
+  'clocks: sources, leap seconds approved and entered, corrections imported, history and drawings',
+  async (t) => {
+    const sources = (await asAdmin('clock', 'sources', '-o', 'json')).json()['nodes'] as {
+      sources: { role: string; reach: string; gives: string; rejections: object }[];
+    }[];
+    t.is(sources.length, 3);
+    for (const node of sources) {
+      t.like(node.sources[0], { role: 'reference', gives: 'phase and label' });
+      t.regex(node.sources[0]?.reach ?? '', /^[01]{8}$/);
+    }
+    const list = file('leap-seconds.list');
+    const approve = (table: LeapTable, ...more: readonly string[]): Promise<Ran> => {
+      writeFileSync(list, leapSecondsList(table));
+      return asAdmin('clock', 'leap', 'approve', '--file', list, '--source', 'IERS Bulletin C 72', ...more);
+    };
+    const [january, december] = [1_767_225_600n, 1_796_083_200n]; // of 2026
+    const old = withLeap(builtinLeapTable, january, 38, december, 'a list that has ended');
+    t.is((await approve(old)).code, 2, 'no node has it');
+    const ended = await approve(old, '--stop-all');
+    t.regex(ended.out, /2026-12-01: it HAS ENDED/, ended.err);
+    const approved = await approve(builtinLeapTable);
+    t.is(approved.code, 0, approved.err);
+    const entry = ['--month', '2027-06', '--change', 'none', '--reference', 'IERS Bulletin C 73'];
+    t.is((await asAdmin('clock', 'leap', 'enter', ...entry)).code, 0);
+    const leap = (await asAdmin('clock', 'leap', '-o', 'json')).json()['nodes'] as { leap: object }[];
+    for (const node of leap) {
+      t.like(node.leap, {
+        approved: true,
+        approvedSource: 'IERS Bulletin C 72',
+        tableHash: builtinLeapTable.hash,
+      });
+    }
+    const { own, nict } = commonViewPair();
+    writeFileSync(file('own.cggtts'), own);
+    writeFileSync(file('nict.cggtts'), nict);
+    writeFileSync(file('cirt.456'), circularT('present', 456, 61_037, circularTRows));
+    const of = cluster.names[0] ?? '';
+    const files = ['--own', file('own.cggtts'), '--nict', file('nict.cggtts')];
+    const view = await asAdmin('clock', 'import', 'common-view', '--of', of, ...files);
+    t.is(view.code, 0, view.err);
+    t.regex(view.out, /-12\.600 ns, spread 0\.085 ns/);
+    const exchanged = ['--own', file('nict.cggtts'), '--nict', file('own.cggtts')];
+    const refused = await asAdmin('clock', 'import', 'common-view', '--of', of, ...exchanged);
+    t.is(refused.code, 2, 'exchanged files would give the wrong sign');
+    t.is((await asAdmin('clock', 'import', 'circular-t', '--file', file('cirt.456'))).code, 0);
+    const wrong = await asAdmin('clock', 'import', 'circular-t', '--file', list);
+    t.is(wrong.code, 2);
+    t.true(isOneSentence(wrong.err), wrong.err);
+    const history = (await asAdmin('clock', 'history', '-o', 'json')).json()['facts'] as {
+      kind: string;
+      what?: string;
+      phase?: string;
+    }[];
+    for (const kind of ['comparison', 'transition', 'leap'])
+      t.true(
+        history.some((fact) => fact.kind === kind),
+        kind,
+      );
+    t.is(history.filter((fact) => fact.kind === 'correction').length, 7);
+    t.true(history.some(({ phase }) => phase === 'dailyCheck'));
+    for (const [command, said] of [
+      ['plot', 'TAA clock - reference'],
+      ['diagram', 'laboratory, not UTC(NICT)'],
+    ] as const) {
+      const drawn = await asAdmin('clock', command, '--svg', file(`${command}.svg`));
+      t.is(drawn.code, 0, drawn.err);
+      t.true(readFileSync(file(`${command}.svg`), 'utf8').includes(said));
+    }
+  },
+);
+
+test.serial(
+  'what may not be, what is not there and what is not understood: exit codes and one sentence',
+  async (t) => {
+    const auditor = connection(cluster.files.enrol('auditor', 'auditor-1'), cluster.ports);
+    const registered = await cluster.register('tsa-1');
+    const { device } = registered;
+    const client = connection(registered, cluster.ports);
+    const admin = connection(cluster.files.administrator, cluster.ports);
+    const [, , ...withoutEndpoints] = admin;
+    const cases: readonly (readonly [args: readonly string[], code: number, says: RegExp])[] = [
+      [['status', ...client], 5, /ROLE_NOT_ALLOWED/],
+      [['client', 'stop', device, '--reason', 'x', ...auditor], 5, /SIGNER_UNKNOWN|ROLE_NOT_ALLOWED/],
+      [['client', 'show', 'd-0000000000000000', ...admin], 1, /NOT_FOUND/],
+      [['client', 'stop', 'd-0000000000000000', '--reason', 'x', ...admin], 1, /DEVICE_UNKNOWN/],
+      [['audit', 'get', '99999999', ...admin], 1, /BEYOND_LOG/],
+      [['status', ...withoutEndpoints], 2, /--endpoints is missing/],
+      [['status', '--endpoints', 'tokyo=127.0.0.1:1', ...withoutEndpoints], 3, /UNREACHABLE/],
+      [['status', '--endpoints', 'tokyo', ...withoutEndpoints], 2, /name=host:port/],
+      [['client', 'register', '--client-cert', file('none'), '--subscriber', 's', ...admin], 2, /ENOENT/],
+      [
+        [
+          'client',
+          'register',
+          '--client-cert',
+          file('none'),
+          '--subscriber',
+          's',
+          '--limit',
+          '500',
+          ...admin,
+        ],
+        2,
+        /not a length of time/,
+      ],
+      [['audit', 'verify', ...admin], 2, /--genesis is missing/],
+    ];
+    for (const [args, code, says] of cases) {
+      const ran = await taactl(args);
+      t.is(ran.code, code, `${args.slice(0, 3).join(' ')}: ${ran.err}`);
+      t.regex(ran.err, says);
+      t.true(isOneSentence(ran.err), ran.err);
+      t.is(ran.out, '');
+    }
+    t.is((await taactl(['status', ...auditor])).code, 0, 'an auditor reads');
+  },
+);
+
+test.serial('a node that is down: the others answer, and the exit code says that one did not', async (t) => {
+  await cluster.process('fukuoka').stop();
+  const status = await asAdmin('status', '-o', 'json');
+  t.is(status.code, 6);
+  t.like((status.json()['nodes'] as object[]).at(-1), {
+    node: 'fukuoka',
+    reachable: false,
+    error: 'UNREACHABLE',
+  });
+  const verified = await asAdmin('audit', 'verify', '-o', 'json');
+  t.is(verified.code, 6);
+  t.like(verified.json(), { verdict: 'incomplete' });
+});
+
+test.serial(
+  'a removal stopped all certificates, because a member that had to sign it was down',
+  async (t) => {
+    const refused = await asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
+    t.is(refused.code, 1);
+    t.regex(refused.err, /TOO_FEW_SIGN: no certificate would be issued until fukuoka is back/);
+    t.true(isOneSentence(refused.err));
+  },
+);
+
+test.serial('three voters were ordered down to two without a word of what that does', async (t) => {
+  const removed = await asAdmin('node', 'remove', 'fukuoka', '--reason', 'the site closes', '-o', 'json');
+  t.is(removed.code, 0, removed.err);
+  t.like(removed.json(), { command: 'removeNode', node: 'fukuoka' });
+  t.regex(
+    removed.err,
+    /^taactl: once this is in force, the loss of site (tokyo, or of site osaka|osaka, or of site tokyo) stops the service; place voters/,
+  );
+  t.true(isOneSentence(removed.err));
+});

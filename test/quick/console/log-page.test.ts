@@ -1,0 +1,95 @@
+/** The Log page on a real log: what it says of a record, and what the verifier that is bundled for browsers makes of its proof. */
+
+import test from 'ava';
+import { recordCatalogue } from '../../../src/authority/records.js';
+import { toBase64 } from '../../../src/base/base64.js';
+import { encode } from '../../../src/base/cbor.js';
+import { recordOf } from '../../../src/console/routes/log.js';
+import { textOf } from '../../../src/console/view/html.js';
+import type { Language } from '../../../src/console/view/language.js';
+import type { LogRecord, Proof } from '../../../src/console/view/log/api.js';
+import { circumstances, happened } from '../../../src/console/view/log/sentences.js';
+import { inJapanese } from '../../../src/console/view/log/types.js';
+import { verifyRecord } from '../../src/console/view/log/verifier.js';
+import { AuditedDevice } from '../../support/verify/audited-device.js';
+
+const tsa = new AuditedDevice();
+tsa.audit();
+tsa.audit(700_000_000n);
+tsa.order({ command: 'stopClient', device: tsa.device, reason: '<b>"open" & dark' });
+const records = tsa.cluster.leaves.map((bytes, leaf) => recordOf(leaf, bytes));
+const names = { types: [], nodes: [], people: [], devices: [{ id: tsa.device, name: 'tsa-1' }] };
+
+const said = (record: LogRecord | undefined, language: Language): string =>
+  record === undefined ? '' : textOf(happened(record, names, language));
+const last = (type: string) => records.findLast((record) => record.type === type);
+
+test('a record is told in sentences, with the name of its device', (t) => {
+  t.regex(
+    said(last('measurement'), 'en'),
+    /found the clock of tsa-1 between \+69\d\sms and \+70\d\sms .* Audit 2 failed$/,
+  );
+  t.regex(said(last('measurement'), 'ja'), /tsa-1 の時計.*監査 2 不合格$/);
+  t.regex(
+    said(last('stopOrder'), 'en'),
+    /^A device was ordered to stop issuing\. It is about tsa-1\. .* signed it\. The order: stopClient\. The reason: <b>"open" & dark\.$/,
+  );
+  t.is(last('stopOrder')?.fields['statement.command'], 'stopClient');
+  const certificate = last('certificate');
+  t.regex(
+    certificate === undefined ? '' : textOf(circumstances(certificate, 10, 'en')),
+    /It refers to Record \d+\. It is kept for at least 10 years\.$/,
+  );
+});
+
+test('every type of record has its sentence in both languages', (t) => {
+  for (const { type } of recordCatalogue) {
+    const record = recordOf(9, encode({ type }));
+    t.notRegex(said(record, 'en'), /does not know/, type);
+    t.regex(inJapanese[type]?.[1] ?? '', /。$/, type);
+  }
+});
+
+test('a record about a doubt names it, and the release of a hold its devices', (t) => {
+  const withdrawn = recordOf(9, encode({ type: 'doubtWithdrawn', doubt: 7, signer: 'ada', reason: 'typo' }));
+  t.regex(said(withdrawn, 'en'), /It is doubt 7\./);
+  t.regex(said(withdrawn, 'ja'), /撤回.*疑義 7/);
+  t.regex(
+    said(recordOf(9, encode({ type: 'holdRelease', devices: [tsa.device, 'd-2'] })), 'en'),
+    /about tsa-1, d-2\./,
+  );
+});
+
+test('a record of a later program, or bytes that are no record, still get a sentence', (t) => {
+  for (const bytes of [encode({ type: 'newThing', signer: 'ada' }), Uint8Array.of(1)]) {
+    t.regex(said(recordOf(9, bytes), 'en'), /^A record of a type that this program does not know/);
+    t.regex(said(recordOf(9, bytes), 'ja'), /^このプログラムの知らない種類/);
+  }
+});
+
+test('the bundled verifier accepts a record at its place under its genesis, and nothing else', async (t) => {
+  const log = tsa.log();
+  const { note, size } = await log.checkpoint(0);
+  const { leaf, path } = await log.inclusionProof(3, size);
+  const bytes = toBase64(leaf);
+  const proof: Proof = {
+    genesis: toBase64(tsa.genesisFile),
+    isOwnGenesis: true,
+    checkpoint: toBase64(note),
+    members: '',
+    path: path.map(toBase64),
+  };
+  t.like(verifyRecord(3, bytes, proof), { ok: true, size });
+  const unsigned = note.subarray(0, Buffer.from(note).indexOf('\n\n') + 2);
+  const wrong = [
+    verifyRecord(2, bytes, proof),
+    verifyRecord(3, toBase64(leaf.subarray(1)), proof),
+    verifyRecord(3, bytes, { ...proof, path: proof.path.slice(1) }),
+    verifyRecord(3, bytes, { ...proof, checkpoint: toBase64(unsigned) }),
+    verifyRecord(3, bytes, { ...proof, genesis: '' }),
+  ];
+  t.deepEqual(
+    wrong.filter(({ ok }) => ok),
+    [],
+  );
+});

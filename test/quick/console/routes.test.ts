@@ -1,0 +1,117 @@
+import { readFileSync } from 'node:fs';
+import test from 'ava';
+import { label, posixMs } from '../../../src/console/routes/instants.js';
+import { clockPast, clocks } from '../../../src/console/view/clocks/api.js';
+import { overview } from '../../../src/console/view/overview/api.js';
+import * as tsas from '../../../src/console/view/tsas/api.js';
+import * as evidenceApi from '../../../src/console/view/tsas/evidence-api.js';
+import { DAY, HOUR, SECOND, YEAR } from '../../../src/console/view/window.js';
+import { durNs } from '../../../src/time/types.js';
+import { MS, S } from '../../support/authority/cluster.js';
+import { comparison } from '../../support/authority/confirmation-story.js';
+import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { fixture } from '../../support/verify/fixtures.js';
+import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
+
+const world = new TwoSubscribers();
+const { device, rivalDevice } = world;
+const compare = (offset: bigint): void =>
+  void world.cluster.propose('n1', { ...comparison, offset: durNs(offset) });
+
+// A failure, and 100 days later a comparison every ten seconds, of which one is far off; then three passes.
+world.audit();
+world.wait(60n * S);
+world.audit(700n * MS);
+world.wait(100n * 86_400n * S);
+const excursion = posixMs(world.cluster.now + 2_000n * S);
+for (let i = 0; i < 450; i++) {
+  compare(i === 200 ? 9n * MS : 1_000n);
+  world.wait(10n * S);
+}
+for (let i = 0; i < 3; i++) {
+  world.audit();
+  world.wait(60n * S);
+}
+
+test.serial('an auditor sees every device, and a subscriber only its own', async (t) => {
+  const node = await nodeOf(t, world);
+  const auditor = await consoleOf(t, world, node, 'auditor');
+  const own = await consoleOf(t, world, node, 'subscriber');
+  t.like(await auditor.ask(tsas.devices, {}), [
+    { name: 'tsa1', state: 'certified', certificate: { sequence: 5 } },
+    { name: 'rival-tsa', state: 'new', certificate: null },
+  ]);
+  const [only, ...others] = await own.ask(tsas.devices, {});
+  t.deepEqual([only?.id, Math.round(only?.leaseLeftS ?? 0), others], [device, 120, []]);
+  t.like(await own.ask(overview, {}), { verdict: 'ownWell', links: null, devices: { all: 1, issuing: 1 } });
+  t.like(await own.ask(clocks, {}), { limits: null, nodes: [{ clock: { sources: [{ way: null }] } }] });
+  const window = { span: DAY, end: 0 };
+  for (const asked of [
+    () => own.ask(tsas.device, { device: rivalDevice }),
+    () => own.ask(tsas.devicePast, { ...window, device: rivalDevice, failed: false }),
+    () => own.ask(evidenceApi.evidenceFile, { device: rivalDevice, at: '2026-11-24T12:00:00Z' }),
+  ])
+    t.is(await refusalOf(asked()), 'failed NOT_FOUND');
+  t.is(await refusalOf(own.ask(clockPast, { ...window, node: 'n1' })), 'denied ROLE_NOT_ALLOWED');
+});
+
+for (const role of ['admin', 'subscriber'] as const)
+  test.serial(
+    `${role}: a year of a device has its failure, and each audit leads to its evidence`,
+    async (t) => {
+      const { ask } = await consoleOf(t, world, await nodeOf(t, world), role);
+      const year = { device, span: YEAR, end: 0 };
+      const { points, audits } = await ask(tsas.devicePast, { ...year, failed: false });
+      t.deepEqual(
+        audits.map(({ sequence }) => sequence),
+        [5, 4, 3, 2, 1],
+      );
+      t.deepEqual(
+        points.filter(({ failed }) => failed > 0).map(({ found }) => (found?.high ?? 0) >= 7e8),
+        [true],
+      );
+      const failures = (await ask(tsas.devicePast, { ...year, failed: true })).audits;
+      t.deepEqual(
+        failures.map(({ result }) => result),
+        ['failed'],
+      );
+      t.like(await ask(evidenceApi.evidence, { device, at: audits[1]?.moment ?? '' }), {
+        answer: 'provisional',
+        tone: 'warn',
+        before: { sequence: 4 },
+        after: { sequence: 5 },
+      });
+      t.like(await ask(evidenceApi.evidence, { device, at: failures[0]?.moment ?? '' }), {
+        answer: 'no',
+        tone: 'bad',
+      });
+      t.regex(await refusalOf(ask(evidenceApi.evidence, { device, at: 'yesterday' })), /^failed/);
+    },
+  );
+
+test.serial('evidence is held to the genesis that the person gave, whichever the node has', async (t) => {
+  const node = await nodeOf(t, world);
+  const moment = { device, at: label(world.cluster.now - 90n * S) };
+  const under = async (genesis: Uint8Array | null) =>
+    (await consoleOf(t, world, node, 'auditor', genesis)).ask(evidenceApi.evidence, moment);
+  t.like(await under(null), { isOwnGenesis: false, answer: 'provisional' });
+  t.like(await under(world.genesisFile), { isOwnGenesis: true, answer: 'provisional' });
+  const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
+  t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
+});
+
+test.serial('one excursion of a clock is seen at every zoom from a year to a second', async (t) => {
+  const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'auditor');
+  for (const [span, end, step, most] of [
+    [YEAR, 0, DAY, 2],
+    [DAY, 0, 300 * SECOND, 16],
+    [HOUR / 2, excursion + HOUR / 4, 0, 181],
+    [SECOND, excursion + 500, 0, 1],
+  ] as const) {
+    const past = await ask(clockPast, { node: 'n1', span, end });
+    t.is(past.step, step);
+    const points = past.clocks.flatMap((clock) => clock.points);
+    t.true(points.length <= most, `${points.length} points`);
+    t.is(points.filter(({ highest }) => highest === 9e6).length, 1);
+  }
+});

@@ -1,0 +1,356 @@
+/** What staff and a subscriber see, on the console and in taactl, of a real log with stolen keys, incidents and a jump of the clocks. */
+
+import test, { type ExecutionContext } from 'ava';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { concernKinds, concerns } from '../../../src/authority/concerns/table.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { parseCertificate } from '../../../src/base/x509.js';
+import { clientsAt, deviceOf } from '../../../src/console/routes/devices.js';
+import { label } from '../../../src/console/routes/instants.js';
+import { survey } from '../../../src/console/routes/survey.js';
+import { clockPast } from '../../../src/console/view/clocks/api.js';
+import { textOf } from '../../../src/console/view/html.js';
+import { languages, type Language } from '../../../src/console/view/language.js';
+import { overview } from '../../../src/console/view/overview/api.js';
+import { overviewView } from '../../../src/console/view/overview/page.js';
+import { openEntries } from '../../../src/console/view/register/api.js';
+import { entryTable, whyRed } from '../../../src/console/view/register/page.js';
+import { listNotices, reportFile } from '../../../src/console/view/reports/api.js';
+import { devicePast } from '../../../src/console/view/tsas/api.js';
+import { auditTable } from '../../../src/console/view/tsas/device.js';
+import type { Visit } from '../../../src/console/view/visit.js';
+import { DAY } from '../../../src/console/view/window.js';
+import { Connection } from '../../../src/operator/connection.js';
+import { encodePem } from '../../../src/pki/pem.js';
+import { deriveReport } from '../../../src/report/derive.js';
+import { scannedLog } from '../../../src/report/scan.js';
+import { parseMonth } from '../../../src/time/month.js';
+import { taiNs } from '../../../src/time/types.js';
+import { verifyReport } from '../../../src/verify/report-receipt.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { S } from '../../support/authority/cluster.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { cluster as pki, clusterId, type TestServers } from '../../support/rpc/fake-node.js';
+import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { taactl } from '../../support/taactl/run.js';
+import { consoleOf, contradiction, nodeOf } from '../../support/console/world.js';
+
+/** The reading of a node's clock now. */
+function clockOf(world: TwoSubscribers) {
+  const now = taiNs(world.cluster.now);
+  return {
+    earliest: now,
+    best: now,
+    latest: now,
+    epoch: 2,
+    samples: 1,
+    rhoPpb: 15_000,
+    taiMinusUtc: 37,
+    leap: 'none',
+    unmonitored: true,
+    peers: 'agree',
+  } as const;
+}
+
+/** Four passed audits, a minute apart. @returns with the time between the second and the third */
+function audited(version = 7) {
+  const world = new TwoSubscribers(version);
+  const times = [1, 2, 3, 4].map(() => {
+    world.wait(60n * S);
+    return world.audit();
+  });
+  world.wait(S);
+  return { world, between: taiNs((times[1] ?? 0n) + 30n * S) };
+}
+
+/** The key of the device's time-stamping unit is reported as stolen. The device itself goes on working. */
+function withStolenUnit(version = 7): TwoSubscribers {
+  const { world, between } = audited(version);
+  const [unit = new Uint8Array(0)] = pki.material('client', 'unit').chain;
+  world.units([unit]);
+  const { spki } = parseCertificate(unit);
+  const uses = version < 7 ? {} : { uses: { units: [world.device], node: null, retired: null } };
+  world.order({ command: 'compromiseKey', spki, since: between, reason: 'the safe was open', ...uses });
+  return world;
+}
+
+const overviewOf = async (
+  t: ExecutionContext,
+  world: TwoSubscribers,
+  role: 'admin' | 'subscriber',
+  node?: TestServers,
+) => {
+  const { ask } = await consoleOf(t, world, node ?? (await nodeOf(t, world)), role);
+  const shown = await ask(overview, {});
+  return { ...shown, said: (language: Language = 'en') => textOf(overviewView(shown, language)) };
+};
+
+/** taactl as an auditor of that node. */
+function commandLine(t: ExecutionContext, { servers, node }: TestServers) {
+  // Only a laboratory takes a key without a passphrase.
+  const status = node.doors.admin.status();
+  node.doors.admin.status = () => ({ ...status, laboratory: true });
+  const directory = directoryFor(t, 'console-trouble-');
+  const file = (name: string, contents: string | Uint8Array): string => {
+    writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const { chain, key } = pki.material('auditor', 'auditor');
+  const flags = [
+    ...['--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
+    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', pki.rootDer))],
+    ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+    ...['--key', file('own.key', key)],
+  ];
+  return (...command: readonly string[]) => taactl([...command, ...flags]);
+}
+
+test.serial('client list tells of a device whose only key was stolen five days ago', async (t) => {
+  const { world } = audited();
+  const ask = async (...command: readonly string[]) => commandLine(t, await nodeOf(t, world))(...command);
+  t.regex((await ask('client', 'list')).out, /tsa1 +active .* 1 s ago +pass[^]*rival-tsa +active .* never/);
+  world.wait(5n * 86_400n * S);
+  t.regex((await ask('client', 'list')).out, /tsa1 +silent .* 5 d ago +pass[^]*^Silent: No audit/m);
+  world.order({ command: 'revokeCredential', device: world.device, spki: world.key.spki, reason: 'stolen' });
+  t.regex(
+    (await ask('client', 'list')).out,
+    /tsa1 +key stolen .* 5 d ago[^]*^Key stolen: .*taactl client add-key/m,
+  );
+  t.like((await ask('client', 'show', 'tsa1', '-o', 'json')).json(), {
+    state: 'compromised',
+    lastAuditAgeSeconds: 432_001,
+  });
+});
+
+test.serial(
+  'a device that is held after a recovery is shown so, with the commands that release it',
+  async (t) => {
+    const { world } = audited();
+    const node = await nodeOf(t, world);
+    const { admin } = node.node.doors;
+    const clients = admin.clients(null).map((view) => ({ ...view, held: true }));
+    admin.clients = () => clients;
+    t.regex(
+      (await commandLine(t, node)('client', 'list')).out,
+      /tsa1 +held [^]*^Held: .*taactl recovery review/m,
+    );
+    t.regex(
+      (await overviewOf(t, world, 'admin', node)).said(),
+      /2 TSAs held after a recovery.*taactl recovery release/,
+    );
+    const own = (await overviewOf(t, world, 'subscriber', node)).said();
+    t.regex(own, /One TSA held after a recovery/);
+    t.notRegex(own, /taactl recovery|All is well/);
+  },
+);
+
+for (const version of [6, 7])
+  test.serial(
+    `at version ${version}, a subscriber whose unit's key was stolen is not told that all is well`,
+    async (t) => {
+      const shown = await overviewOf(t, withStolenUnit(version), 'subscriber');
+      t.like(shown, { verdict: version === 6 ? 'ownDoubts' : 'ownAttention', devices: { issuing: 1 } });
+      t.regex(
+        shown.said(),
+        /Certificates in doubt: the key of a time-stamping unit was reported as stolen.*tsa1 · From 20.* to 20/,
+      );
+      t.regex(shown.said('ja'), /時刻差証明書の疑義（タイムスタンプユニットの鍵の危殆化）/);
+    },
+  );
+
+test.serial(
+  "every kind of concern in the table, and one of a later program, reaches a subscriber's overview",
+  async (t) => {
+    const { world } = audited();
+    const node = await nodeOf(t, world);
+    world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
+    const [stop] = await (await nodeOf(t, world)).node.doors.holdings.concerns('s-1');
+    world.order({ command: 'releaseClient', device: world.device, reason: 'inspected' });
+    node.node.doors.holdings.concerns = () =>
+      Promise.resolve(
+        [...concernKinds, 'novelty'].map((kind) => ({ ...stop, kind }) as NonNullable<typeof stop>),
+      );
+    const shown = await overviewOf(t, world, 'subscriber', node);
+    for (const language of languages)
+      for (const title of [...concernKinds.map((kind) => concerns[kind].title[language]), 'novelty'])
+        t.true(shown.said(language).includes(title), title);
+
+    const later = await overviewOf(t, world, 'subscriber');
+    t.like(later.otherMatters, [{ status: 'ended', reason: 'inspection', title: { en: 'Ordered to stop' } }]);
+    node.node.doors.holdings.concerns = () => Promise.reject(new RpcError('CATCHING_UP'));
+    t.notRegex((await overviewOf(t, world, 'subscriber', node)).said(), /All is well/);
+  },
+);
+
+test.serial('staff see the incident with its cause, the doubt, and the certificates in doubt', async (t) => {
+  const world = withStolenUnit();
+  const node = await nodeOf(t, world);
+  t.regex(
+    (await overviewOf(t, world, 'admin', node)).said(),
+    /One incident is open.*a key was reported as compromised.*Reason: the safe was open.*One doubt about certificates.*tsa1/,
+  );
+  const { ask } = await consoleOf(t, world, node, 'admin');
+  const register = textOf(entryTable({ language: 'en' } as Visit, '', (await ask(openEntries, {})).entries));
+  t.regex(
+    register,
+    /Incident: a key was reported as compromised.*From 20.*the safe was open.*open: reported/,
+  );
+
+  for (const role of ['admin', 'subscriber'] as const) {
+    const own = await consoleOf(t, world, node, role);
+    const past = await own.ask(devicePast, { device: world.device, span: DAY, end: 0, failed: false });
+    t.deepEqual([past.doubts.length, ...past.audits.map(({ doubts }) => doubts.length)], [1, 1, 1, 0, 0]);
+    t.regex(textOf(auditTable(past.audits, world.device, 'en')), /In doubt.*In doubt.*Certified.*Certified/);
+  }
+  const history = (...more: readonly string[]) =>
+    commandLine(t, node)(
+      'client',
+      'history',
+      'tsa1',
+      '--since',
+      '2026-01-01',
+      '--until',
+      '2030-01-01',
+      ...more,
+    );
+  const { out, err } = await history();
+  t.regex(
+    out,
+    /4 audits, 2 \w+, 2 in doubt[^]*^doubt \d+: Certificates in doubt: the key of a time-stamping unit/m,
+    err,
+  );
+  t.is((await history('--csv')).out.match(/in doubt/g)?.length, 2);
+  t.like((await history('--json')).json(), {
+    doubtsKnown: true,
+    audits: [false, false, true, true].map((inDoubt) => ({ inDoubt })),
+  });
+});
+
+test.serial('below version 7 a history says that doubts are unknown', async (t) => {
+  const world = withStolenUnit(6);
+  const node = await nodeOf(t, world);
+  t.regex((await commandLine(t, node)('client', 'history', 'tsa1')).out, /Not all doubts are known/);
+  const { ask } = await consoleOf(t, world, node, 'subscriber');
+  t.false((await ask(devicePast, { device: world.device, span: DAY, end: 0, failed: false })).areDoubtsKnown);
+});
+
+test.serial(
+  'a jump of all clocks stays on the overview for a day, although they are synchronised again',
+  async (t) => {
+    const { world } = audited(6);
+    const clock = clockOf(world);
+    for (const node of ['n1', 'n2']) {
+      const jump = {
+        from: 'synchronised',
+        to: 'disrupted',
+        reason: 'emptyIntersection',
+        detail: contradiction,
+      } as const;
+      world.cluster.propose(node, { kind: 'clockTransition', ...jump, clock });
+      world.cluster.propose(node, { kind: 'clockTransition', from: 'acquiring', to: 'synchronised', clock });
+    }
+    t.regex(
+      (await overviewOf(t, world, 'admin')).said(),
+      /Clocks jumped by about 200\sms within the last day: n1, n2/,
+    );
+    const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'admin');
+    const { events } = await ask(clockPast, { node: '', span: DAY, end: 0 });
+    t.deepEqual([...new Set(events.map(({ node }) => node))].sort(), ['n1', 'n2'], 'all nodes on one page');
+    world.wait(86_401n * S);
+    t.notRegex((await overviewOf(t, world, 'admin')).said(), /jumped/);
+  },
+);
+
+test.serial(
+  'a notice is listed with date, device and recipient, and a report comes with its original and receipt',
+  async (t) => {
+    const { world } = audited(6);
+    for (const days of [60n, 0n]) {
+      world.cluster.propose('n1', {
+        kind: 'clockTransition',
+        from: 'acquiring',
+        to: 'synchronised',
+        clock: clockOf(world),
+      });
+      world.wait(days * 86_400n * S);
+    }
+    const { leaves } = world.cluster;
+    const log = scannedLog(
+      (start, count) => Promise.resolve(leaves.slice(start, start + count)),
+      leaves.length,
+    );
+    const derived = await deriveReport(log, { subscriber: 's-1', month: parseMonth(MONTH) ?? 0 });
+    if (typeof derived === 'string') throw new Error(derived);
+    const original = derived.file;
+    world.report('s-1', original);
+    world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
+    const node = await nodeOf(t, world);
+    node.node.doors.admin.notice = (notice) =>
+      Promise.resolve({
+        notice,
+        topic: 'deviceStopped',
+        subject: 'stopped',
+        text: '',
+        values: { device: world.device },
+      });
+    for (const role of ['admin', 'subscriber'] as const) {
+      const { ask } = await consoleOf(t, world, node, role);
+      const { notices } = await ask(listNotices, { subscriber: '' });
+      t.like(notices, [{ time: label(world.cluster.now), device: { name: 'tsa1' }, subscribers: ['s-1'] }]);
+      const file = async (format: string) => {
+        const { name, base64 } = await ask(reportFile, {
+          subscriber: 's-1',
+          month: MONTH,
+          number: 1,
+          format,
+          language: 'en',
+        });
+        return { name, bytes: new Uint8Array(Buffer.from(base64, 'base64')) };
+      };
+      const [cbor, receipt] = [await file('cbor'), await file('receipt')];
+      t.deepEqual([cbor.bytes, receipt.name], [original, `${cbor.name}.receipt`]);
+      t.like(verifyReport(cbor.bytes, receipt.bytes, world.trust, nodeVerifier), { ok: true });
+    }
+  },
+);
+
+test.serial(
+  'a working TSA is not shown as out of lease because the first endpoint was cut off a moment ago',
+  async (t) => {
+    const { world } = audited();
+    const behind = await nodeOf(t, world);
+    const [status, clients] = [behind.node.doors.admin.status(), behind.node.doors.admin.clients(null)];
+    // Its lease ends between the last record that the first node has and the present.
+    world.wait(178n * S);
+    const frozenAt = String(world.cluster.now);
+    world.wait(2n * S);
+    world.audit();
+    behind.node.doors.admin.status = () => ({
+      ...status,
+      role: 'RAFT_ROLE_FOLLOWER',
+      clusterTimeTaiNs: frozenAt,
+    });
+    behind.node.doors.admin.clients = () => clients;
+    const current = await nodeOf(t, world, 'n2');
+    const endpoints = [behind, current].map(({ servers }, i) => ({
+      node: `n${i + 1}`,
+      address: `127.0.0.1:${servers.ports.administration}`,
+    }));
+    const connection = new Connection({
+      cluster: clusterId,
+      endpoints,
+      tls: pki.material('auditor', 'auditor'),
+    });
+    t.teardown(() => connection.close());
+    const found = await survey(connection);
+    const [client] = await clientsAt(connection, found);
+    t.is(client && deviceOf(client, found).state, 'certified');
+  },
+);
+
+test('a laboratory says why its criteria are red', (t) => {
+  const criteria = { title: { en: '', ja: '' }, time: '', sections: [], tasks: [] };
+  t.regex(textOf(whyRed(criteria, true, 'en')), /^Red is expected in a laboratory.*papers/);
+  t.is(textOf(whyRed(criteria, false, 'en')), '');
+});

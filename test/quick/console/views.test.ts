@@ -1,0 +1,287 @@
+import test from 'ava';
+import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
+import type { AnomalyCode } from '../../../src/clock/core/events.js';
+import type { TransitionReason } from '../../../src/clock/core/machine.js';
+import { assess, type Inside } from '../../../src/console/routes/assessment.js';
+import { deviceOf } from '../../../src/console/routes/devices.js';
+import { surveyOf, type Clock, type Seen, type Status } from '../../../src/console/routes/survey.js';
+import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
+import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
+import type { Device } from '../../../src/console/view/devices.js';
+import { length, momentText, signed, span, time } from '../../../src/console/view/format.js';
+import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
+import { languages } from '../../../src/console/view/language.js';
+import { overviewView } from '../../../src/console/view/overview/page.js';
+import { withGaps } from '../../../src/console/view/past.js';
+import { listView } from '../../../src/console/view/tsas/list.js';
+import { moved, SECOND, windowIn, YEAR, zoomed } from '../../../src/console/view/window.js';
+import { serviceDefinition } from '../../../src/wire/descriptor.js';
+import type { Client } from '../../../src/wire/gen/taa/v1/Client.js';
+import type { GetClockResponse } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { contradiction } from '../../support/console/world.js';
+
+const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');
+const NOW = 1_800_000_000_000_000_000n;
+const names = ['fukuoka', 'osaka', 'tokyo'];
+const inside: Inside = {
+  limits: { alarm: 1e7, stop: 5e7 },
+  waitingOrders: 0,
+  interruptions: [],
+  incidents: { count: 0, newest: [] },
+  doubts: { count: 0, newest: [], known: 'all' },
+  disruptions: [],
+};
+
+/** A healthy member under the leader tokyo, but for what is given. */
+function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): Seen {
+  const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
+  const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true }));
+  const now = {
+    earliestTaiNs: String(NOW - 1000n),
+    bestTaiNs: String(NOW),
+    latestTaiNs: String(NOW + 1000n),
+  };
+  const own: Status = GetStatus.responseDeserialize(
+    GetStatus.responseSerialize({ role, leader: 'tokyo', nodes, ...status }),
+  );
+  const time: Clock = GetClock.responseDeserialize(
+    GetClock.responseSerialize({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock }),
+  );
+  return { node, status: own, clock: time };
+}
+
+const silent = (node: string) => ({ node, error: new RpcError('UNREACHABLE') });
+const [fukuoka, osaka, tokyo] = [seen('fukuoka'), seen('osaka'), seen('tokyo')];
+
+for (const [story, survey, verdict, kinds] of [
+  ['all answer', surveyOf([fukuoka, osaka, tokyo], []), 'well', []],
+  ['one is no endpoint', surveyOf([osaka, tokyo], []), 'attention', ['notAsked']],
+  [
+    'one is down',
+    surveyOf([osaka, seen('tokyo', { criticalSites: ['osaka', 'tokyo'] })], [silent('fukuoka')]),
+    'fragile',
+    ['silent', 'fragile'],
+  ],
+  [
+    'two are down',
+    surveyOf([seen('osaka', { leader: '', impairments: ['NO_QUORUM'] })], ['fukuoka', 'tokyo'].map(silent)),
+    'noMajority',
+    ['noLeader', 'silent', 'silent'],
+  ],
+  [
+    'two followers do not hear each other',
+    surveyOf([seen('fukuoka', {}, { clockPeers: [{ name: 'osaka', silent: true }] }), osaka, tokyo], []),
+    'attention',
+    ['cut'],
+  ],
+  [
+    'every clock is in quarantine',
+    surveyOf(
+      names.map((name) => seen(name, {}, { state: 'CLOCK_STATE_QUARANTINED' })),
+      [],
+    ),
+    'noTime',
+    ['clock'],
+  ],
+] as const)
+  test(`the overview when ${story}`, (t) => {
+    const found = assess(survey, [], inside);
+    t.deepEqual([found.verdict, found.concerns.map(({ kind }) => kind)], [verdict, [...kinds]]);
+  });
+
+function deviceWith(client: Client, isCurrent = true): Device {
+  const healthy = {
+    keys: [{}],
+    lastSequence: 9,
+    certifiedSequence: 9,
+    certifiedTaiNs: '1',
+    leaseEndTaiNs: String(NOW),
+  };
+  const { clients } = ListClients.responseDeserialize(
+    ListClients.responseSerialize({ clients: [{ ...healthy, ...client }] }),
+  );
+  return clients.map((each) => deviceOf(each, { now: NOW, isCurrent }))[0] as Device;
+}
+
+const MINUTE = 60_000_000_000n;
+const DAY = 1_440n * MINUTE;
+const stolen = { suspended: true, compromised: true };
+const quietFor = (ns: bigint): Client => ({
+  policy: { intervalNs: String(MINUTE) },
+  lastVerdict: 'VERDICT_PASS',
+  lastAuditTaiNs: String(NOW - ns),
+  leaseEndTaiNs: String(NOW - ns + MINUTE),
+});
+
+test('a device may issue until its lease ends, it fails or it is stopped', (t) => {
+  for (const [client, state] of [
+    [{}, 'certified'],
+    [{ leaseEndTaiNs: String(NOW - 1n) }, 'expired'],
+    [{ failed: true, lastVerdict: 'VERDICT_INCONCLUSIVE' }, 'failed'],
+    [{ stopped: true }, 'stopped'],
+    [{ keys: [{ suspended: true }] }, 'suspended'],
+    [{ keys: [stolen] }, 'compromised'],
+    [{ keys: [stolen], stopped: true, held: true }, 'compromised'],
+    [{ keys: [stolen, { suspended: true }] }, 'suspended'],
+    [{ keys: [stolen, {}] }, 'certified'],
+    [{ stopped: true, held: true }, 'held'],
+    [{ ...quietFor(5n * DAY) }, 'silent'],
+    [{ ...quietFor(5n * DAY), leaseEndTaiNs: '1' }, 'silent'],
+    [{ ...quietFor(5n * DAY), lastAuditTaiNs: '0' }, 'silent'],
+    [{ ...quietFor(2n * MINUTE) }, 'expired'],
+    [{ leaseEndTaiNs: '1' }, 'audited'],
+    [{ certifiedSequence: 0, lastVerdict: 'VERDICT_PASS' }, 'unknown'],
+  ] satisfies [Client, string][])
+    t.like(deviceWith(client), { state, leaseLeftS: state === 'certified' ? 0 : null });
+});
+
+test('a device whose only key was stolen needs a new key, and nobody is advised to lift a stop', (t) => {
+  const device = deviceWith({ ...quietFor(5n * DAY), keys: [stolen] });
+  const said = textOf(overviewView(assess(surveyOf([fukuoka, osaka, tokyo], []), [device], inside), 'en'));
+  t.regex(said, /One TSA with a stolen key.*makes a new key.*taactl client add-key/);
+  t.notRegex(said, /stopped|lifts the stop/i);
+  t.regex(
+    textOf(listView([device], { text: '', state: '', page: 0 }, () => 0, 'en')),
+    /Key stolen.*5\sd ago/,
+  );
+});
+
+test('a lease is not called ended on the word of nodes that may be cut off', (t) => {
+  const alone = surveyOf([seen('osaka', { leader: '' })], ['fukuoka', 'tokyo'].map(silent));
+  const leaderless = surveyOf(
+    [seen('osaka', { leader: '' }), seen('fukuoka', { leader: '' })],
+    [silent('tokyo')],
+  );
+  t.deepEqual([alone.isCurrent, leaderless.isCurrent], [false, true]);
+  t.is(deviceWith(quietFor(2n * MINUTE), false).state, 'outdated');
+});
+
+test('what all nodes warn of is said once, also if their names and numbers differ', (t) => {
+  const warned = names.map((name, i) =>
+    seen(name, { warnings: ['no mail server is set', `the disk of ${name} is ${90 + i} % full`] }),
+  );
+  const found = assess(surveyOf(warned, []), [], inside);
+  const said = textOf(overviewView(found, 'en'));
+  t.is(found.concerns.length, 2);
+  t.is(said.split('no mail server is set').length, 2);
+  t.regex(said, /Warning from fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
+});
+
+test('all is not well while the cluster cannot tell its doubts, incidents or disruptions', (t) => {
+  const all = surveyOf([fukuoka, osaka, tokyo], []);
+  for (const unknown of [
+    { incidents: null },
+    { disruptions: null },
+    { doubts: { ...inside.doubts, known: 'notKept' } },
+    { doubts: { ...inside.doubts, known: 'notEntered' } },
+  ] as const)
+    t.is(assess(all, [], { ...inside, ...unknown }).verdict, 'attention');
+  t.is(assess(all, [], { matters: null, onlyDoubts: false }).verdict, 'ownUnknown');
+});
+
+test('the events of clocks are told in words, without codes or raw counter readings', (t) => {
+  // The compiler misses a reason or an anomaly that has no sentence.
+  const [reasons, codes]: [Record<TransitionReason, unknown>, Record<AnomalyCode | HostClockCode, unknown>] =
+    [transitionReasons, anomalies];
+  t.true('firstSample' in reasons && 'peerSilent' in codes);
+  const when = { node: 'tokyo', at: 0, label: '2026-11-24T12:00:00Z' };
+  const events = [
+    { ...when, leaf: 1, kind: 'transition', to: 'acquiring', code: 'firstSample', detail: '' },
+    {
+      ...when,
+      leaf: 2,
+      kind: 'transition',
+      to: 'disrupted',
+      code: 'emptyIntersection',
+      detail: contradiction,
+    },
+  ] as const;
+  const past = { period: { from: 0, to: 1 }, now: 1, step: 0, clocks: [], events, hasMoreEvents: false };
+  for (const language of languages)
+    t.notRegex(textOf(eventTable(past, language)), /firstSample|emptyIntersection|\d{7}/);
+  t.regex(
+    textOf(eventTable(past, 'en')),
+    /answered for the first time.*at least 200\sms ahead of what this clock knows/,
+  );
+});
+
+const tagsIn = (child: Child): readonly Tag[] =>
+  flat(child).flatMap((each) => (typeof each === 'string' ? [] : [each, ...tagsIn(each.children)]));
+
+test('what people wrote stands in an isolated text without controls of direction, in both languages', (t) => {
+  const name = '<b>"&\u2069\u202e';
+  const device = { ...deviceWith({ stopped: true }), name, subscriber: name };
+  const found = assess(surveyOf([seen('tokyo', { warnings: [name] })], []), [device], {
+    ...inside,
+    interruptions: [{ scope: 'site', reason: name }],
+  });
+  for (const language of languages) {
+    const view = [
+      overviewView(found, language),
+      listView([device], { text: '', state: '', page: 0 }, () => 0, language),
+    ];
+    const holders = tagsIn(view).filter(({ children }) =>
+      children.some((each) => typeof each === 'string' && each === '<b>"&'),
+    );
+    t.deepEqual(
+      holders.map((tag) => tag.name),
+      Array.from({ length: 5 }, () => 'bdi'),
+    );
+  }
+  t.throws(() => h('a', { href: 'javascript:0' }));
+});
+
+test('of 500 devices a page of 50 is drawn, trouble first, and one is found as an input method types it', (t) => {
+  const all = Array.from({ length: 500 }, (_, i) =>
+    deviceWith({ device: `d-${i}`, identity: `/tsa-${i}`, failed: i === 499 }),
+  );
+  const shown = (text: string, page: number) =>
+    tagsIn(listView(all, { text, state: '', page }, () => 0, 'en'))
+      .filter(({ name }) => name === 'a')
+      .map(textOf);
+  t.deepEqual([shown('', 0).length, ...shown('', 0).slice(0, 4)], [50, 'tsa-499', 'tsa-0', 'tsa-1', 'tsa-2']);
+  t.deepEqual(shown(' ＴＳＡ-４１７', 7), ['tsa-417']);
+});
+
+test('a window stays between a second and a year, and never ends in the future', (t) => {
+  const now = 2e12;
+  const past = { from: now - 12_000, to: now - 10_000 };
+  t.deepEqual(zoomed(past, 1 / 4, now), { span: SECOND, end: now - 10_500 });
+  t.deepEqual(zoomed({ from: now - YEAR / 2, to: now }, 4, now), { span: YEAR, end: 0 });
+  t.deepEqual(moved(past, -0.5, now), { span: 2_000, end: now - 11_000 });
+  t.deepEqual(moved(past, 9, now), { span: 2_000, end: 0 });
+  t.deepEqual(windowIn({ span: '1', end: '-5' }), { span: SECOND, end: 0 });
+});
+
+test('no line is drawn across a time without measurements', (t) => {
+  const points = [0, 10, 20, 30, 40, 500, 510].map((at) => ({ at }));
+  t.deepEqual(
+    withGaps(points).map(({ point }) => point?.at ?? null),
+    [0, 10, 20, 30, 40, null, 500, 510],
+  );
+});
+
+test('a subscriber, who is shown no past of the clocks, is led to the reports', (t) => {
+  const view = clocksView({ nodes: [], limits: null }, '', null, () => 0, 'en');
+  t.deepEqual(
+    tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
+    ['#/reports'],
+  );
+});
+
+test('a moment is also told in the time of Japan, a leap second too', (t) => {
+  for (const [label, text] of [
+    ['2026-11-24T03:04:05.999999999Z', '2026-11-24 03:04:05 UTC (12:04:05 JST)'],
+    ['2016-12-31T23:59:60.500000000Z', '2016-12-31 23:59:60 UTC (2017-01-01 08:59:60 JST)'],
+  ] as const)
+    t.deepEqual([momentText(label), textOf(time(label))], [text, text]);
+});
+
+test('lengths and spans are short', (t) => {
+  t.deepEqual(
+    [length(0), length(999_999), signed(-12_345), signed(7e8), span(119, 'en'), span(7_300, 'ja')],
+    ['0 ns', '1 ms', '−12.3 µs', '+700 ms', '119 s', '2時間'].map((text) => text.replace(' ', '\u00a0')),
+  );
+});

@@ -1,0 +1,23 @@
+/** The programs of package.json as they are installed: links that are run by name, without `node` before them. */
+
+import { spawnSync } from 'node:child_process';
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const root = findPackageRoot();
+const { bin, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  readonly bin: Readonly<Record<string, string>>;
+  readonly version: string;
+};
+
+for (const [name, path] of Object.entries(bin)) {
+  test(`${name} runs through a link`, (t) => {
+    const directory = directoryFor(t, 'taa-programs-');
+    symlinkSync(join(root, path), join(directory, name));
+    const ran = spawnSync(join(directory, name), ['--version'], { encoding: 'utf8' });
+    t.is(ran.stdout, `${version}\n`, ran.error?.message ?? ran.stderr);
+  });
+}

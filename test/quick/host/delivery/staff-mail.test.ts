@@ -1,0 +1,48 @@
+/** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
+
+import test from 'ava';
+import { ComplianceWatch } from '../../../../src/host/monitors/compliance.js';
+import { rootSection } from '../../../../src/host/config/section.js';
+import { readNotices } from '../../../../src/host/config/notices.js';
+import { StaffMail } from '../../../../src/host/delivery/staff-mail.js';
+import { freePorts } from '../../../../src/lab/ports.js';
+import { Story } from '../../../support/compliance/story.js';
+import { readMail } from '../../../support/host/read-mail.js';
+import { SmtpServer } from '../../../support/host/delivery/smtp-server.js';
+
+const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
+
+test('staff without a mail server, or with what is no address, are refused', (t) => {
+  t.throws(() => read('staff: [{ email: a@b.example }]'), { message: /staff: needs a mail server/ });
+  t.throws(() => read('smtp: { server: "mail:25", sender: a@b.example }\nstaff: [{ email: olga }]'), {
+    message: /2: staff.*email: is no plain e-mail address/,
+  });
+});
+
+test('a letter for each change and each week, also after the mail server was away', async (t) => {
+  const [port = 0] = await freePorts(1);
+  const config = read(`
+smtp: { server: "127.0.0.1:${port}", tls: none, sender: notices@taa.example }
+staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
+  const story = new Story();
+  story.open('fire-alarm', { sites: ['osaka'], until: story.today + 10 });
+  story.open('training', { responsible: '-', until: story.today + 10 });
+  const told: string[] = [];
+  const notifier = { notify: ({ message }: { readonly message: string }) => told.push(message) };
+  const mail = new StaffMail(config, notifier);
+  const watch = new ComplianceWatch(story.look, notifier, (compliance) => mail.tell(compliance));
+  t.teardown(() => watch.close());
+  await watch.refresh();
+  t.regex(told.join('\n'), /ops@taa\.example cannot be told/);
+  const server = await SmtpServer.start({ port });
+  t.teardown(() => server.close());
+  for (const days of [0, 1, 6, 1, 3]) {
+    story.passDays(days);
+    await watch.refresh();
+  }
+  const letters = (await server.messages(3, 'ops@taa.example')).map(({ raw }) => readMail(raw).text);
+  t.deepEqual(letters.map((text) => /expire[sd]/.exec(text)?.[0]).sort(), ['expired', 'expires', 'expires']);
+  t.regex(letters.join(), /台帳 1.*火災報知.*\nEntry 1 .*\n +taactl register change 1 --from DAY/);
+  t.notRegex(letters.join(), /Training/);
+  t.regex(readMail((await server.messages(3, 'desk@taa.example'))[0]?.raw ?? '').text, /Entry 2 +Training/);
+});

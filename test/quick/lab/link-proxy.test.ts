@@ -1,0 +1,16 @@
+/** The line between two nodes of a laboratory. */
+
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import test from 'ava';
+import { LinkProxy } from '../../../src/lab/link-proxy.js';
+
+test('what is said right before a connection ends arrives, however long the line', async (t) => {
+  const server = createServer((socket) => socket.end('the last words'));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const proxy = await LinkProxy.start(() => (server.address() as AddressInfo).port);
+  proxy.delay(50);
+  t.is(await text(connect(proxy.port, '127.0.0.1')), 'the last words');
+  await proxy.close();
+  await new Promise((resolve) => server.close(resolve));
+});

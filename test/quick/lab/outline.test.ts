@@ -1,0 +1,19 @@
+/** `taad lab --dir` of something that is no laboratory. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { readOutline } from '../../../src/lab/cluster-files.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+test('a directory that is a file, or of another program, gave "EEXIST" and "Cannot read properties"', (t) => {
+  const folder = directoryFor(t, 'taa-outline-');
+  t.is(readOutline(folder), null);
+  t.is(readOutline(join(folder, 'new')), null);
+  const file = join(folder, 'cluster.json');
+  for (const text of ['{"name":"other"}', 'null', '', 'clusterId: lab']) {
+    writeFileSync(file, text);
+    t.throws(() => readOutline(folder), { message: /cluster\.json is not of a laboratory; name another/ });
+  }
+  t.throws(() => readOutline(file), { message: /cluster\.json is a file; name a directory$/ });
+});

@@ -1,0 +1,47 @@
+/** An operator who looks up an alarm finds it in the guide, in both languages, unless its message says all that there is to know. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+
+const root = findPackageRoot();
+const read = (...path: readonly string[]): string => readFileSync(join(root, ...path), 'utf8');
+
+/** Codes that the program names where it warns or raises an alarm. */
+const codes = new Set(
+  [
+    read('cmd/taad/run.ts'),
+    ...['src/node', 'src/host'].flatMap((room) =>
+      readdirSync(join(root, room), { recursive: true, encoding: 'utf8' })
+        .filter((name) => name.endsWith('.ts'))
+        .map((name) => read(room, name)),
+    ),
+  ].flatMap((source) =>
+    [
+      ...source.matchAll(
+        /severity: '(?:alarm|warning)',\s*code: '([A-Z_]+)'|#condition\.note(?:Cause)?\(\s*'([A-Z_]+)'/g,
+      ),
+    ].map(([, told, noted]) => told ?? noted ?? ''),
+  ),
+);
+
+/** Their messages name cause and remedy; there is nothing to add. */
+const complete = [
+  ...['ACCEPT_FAILED', 'CERTIFICATE_NOT_RENEWED', 'CLOCK_SOURCE', 'DISK_SPACE', 'LEAP_TABLE_UNREADABLE'],
+  ...['LEARNER_BEHIND', 'MEMBERSHIP_NOT_POSSIBLE', 'NODE_REMOVED'],
+  ...['NOT_A_MEMBER', 'SIGNING_FAILED', 'SPOOL_FAILED', 'STOP_FAILED', 'CERTIFICATE_ENDS'],
+  ...['REPORT_DIFFERS', 'REPORT_FAILED', 'ISSUING_KEY_NOT_REPLACED', 'HISTORY_FAILED'],
+  ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT'],
+];
+
+for (const guide of ['troubleshooting.md', 'troubleshooting.ja.md']) {
+  test(`alarms that ${guide} did not name left the operator alone`, (t) => {
+    t.true(codes.size > 20, [...codes].join());
+    const text = read('docs', guide);
+    t.deepEqual(
+      [...codes].filter((code) => !complete.includes(code) && !text.includes(`\`${code}\``)),
+      [],
+    );
+  });
+}

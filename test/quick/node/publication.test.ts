@@ -1,0 +1,14 @@
+import test from 'ava';
+import { Publication } from '../../../src/node/publication.js';
+
+test('thousands who wait for a checkpoint and give up together do not hold the node up', (t) => {
+  const untouched = null as never;
+  const publication = new Publication(untouched, untouched, 'n1', untouched, untouched, untouched);
+  const cancellations = Array.from({ length: 30_000 }, () =>
+    publication.whenPublished(1, () => t.fail('nothing was published')),
+  );
+  const began = process.cpuUsage();
+  for (const cancel of cancellations) cancel();
+  // Milliseconds; many seconds if each had to look at all the others.
+  t.true(process.cpuUsage(began).user < 1_000_000);
+});

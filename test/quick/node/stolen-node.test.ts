@@ -1,0 +1,53 @@
+/** What whoever has a node's keys can do to a device that is connected to another one. */
+
+import test from 'ava';
+import { encodeCommand } from '../../../src/authority/commands/commands.js';
+import type { CommandResult } from '../../../src/node/proposing/proposals.js';
+import { durNs } from '../../../src/time/types.js';
+import { S, SmallCluster } from '../../support/node/small-cluster.js';
+import { device, tsaOf } from '../../support/node/small-tsa.js';
+
+test('with the keys of one node a device could be kept from being audited by all others', (t) => {
+  const cluster = new SmallCluster(5);
+  cluster.begin();
+  const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];
+  const tsa = tsaOf(cluster, honest);
+  tsa.start();
+  const certified = (sequence: number): boolean =>
+    honest.core?.authority.audit(device, sequence)?.outcome?.kind === 'certified';
+  cluster.until(() => certified(1), 10n * S, 'the device is certified');
+
+  const facts = honest.core?.authority.audit(device, 1)?.facts;
+  if (facts === undefined) throw new Error('unreachable');
+  let result: CommandResult | null = null;
+  stolen.core?.testimony.measure({ ...facts, request: Number.MAX_SAFE_INTEGER }, (said) => (result = said));
+  cluster.until(() => result !== null, 10n * S, 'the forged measurement is answered');
+  t.like(result, { status: 'refused', reason: 'NOT_SIGNED_BY_DEVICE' });
+  const next = (honest.core?.authority.device(device)?.lastSequence ?? 0) + 1;
+  cluster.until(() => certified(next), 10n * S, 'it is certified again');
+  tsa.stop();
+  t.deepEqual(cluster.fatal, []);
+});
+
+test('with the keys of one node another one was brought to sign what it had never measured', (t) => {
+  const cluster = new SmallCluster(7);
+  cluster.until(() => cluster.leader !== undefined, 10n * S, 'a leader');
+  const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];
+  const tsa = tsaOf(cluster, honest);
+  tsa.start();
+  const last = (): number => honest.core?.authority.device(device)?.lastSequence ?? 0;
+  cluster.until(() => last() >= 2, 10n * S, 'the device is audited');
+  tsa.stop();
+  const facts = honest.core?.authority.audit(device, last())?.facts;
+  if (facts === undefined) throw new Error('unreachable');
+  // In the name of the honest node, of its run and its clock, with another difference.
+  const forged = { ...facts, request: facts.request + 1, taaLow: durNs(facts.taaLow + 1n) };
+  const payload = encodeCommand('n1', new Uint8Array(16).fill(9), { kind: 'measure', facts: forged });
+  stolen.core?.raft.propose([payload], () => undefined);
+  const before = last();
+  const refused = () => cluster.records('refused').at(-1);
+  cluster.until(() => refused() !== undefined, 20n * S, 'the forged measurement is answered');
+  t.is(refused()?.get('reason'), 'NOT_SIGNED_BY_NODE');
+  t.is(last(), before);
+  t.deepEqual(cluster.fatal, []);
+});

@@ -1,0 +1,40 @@
+/** Whole nodes: one that measures nothing says so to its clients, who stay for good with a node that only has their audits refused. */
+
+import test from 'ava';
+import type { SessionResponse } from '../../../src/wire/messages.js';
+import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../support/simulation/genesis.js';
+import { S, SmallCluster } from '../../support/node/small-cluster.js';
+
+test('a witness sends its clients elsewhere', (t) => {
+  const born = makeGenesis(3, 'reference', 5);
+  const members = born.members.map((member) =>
+    member.id === 'n3' ? { ...member, kind: 'witness' as const } : member,
+  );
+  const cluster = new SmallCluster(71, {}, { ...born, members });
+  const { core, clock } = cluster.node('n3');
+  const { command, device } = registrationOf('tsa');
+  cluster.until(
+    () => cluster.leader !== undefined && clock?.state === 'synchronised',
+    90n * S,
+    'it has time',
+  );
+  cluster.leader?.core?.submitSigned(command, () => undefined);
+  cluster.until(() => core?.authority.device(device) !== undefined, 10n * S, 'the registration');
+
+  const told: SessionResponse[] = [];
+  const identity = `taa://${CLUSTER}/client/tsa`;
+  const caller = { identity, spki: clientKey('tsa'), address: '' };
+  const peer = core?.openSession(
+    caller,
+    (message) => told.push(message) > 0,
+    () => undefined,
+  );
+  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '' });
+  cluster.until(() => told.length === 1, 10n * S, 'a session');
+  peer?.receive({ kind: 'timeQuery', nonce: new Uint8Array(16) });
+  peer?.receive({ kind: 'auditRequest', request: 1 });
+  const [, time, outcome] = told;
+  t.true(time?.kind === 'time' && time.uncertified);
+  t.true(outcome?.kind === 'outcome' && outcome.reason === 'NOT_A_MEMBER');
+  t.true(cluster.leader?.core?.canCertify());
+});

@@ -1,0 +1,138 @@
+/** What verify.html says of the files that it is given, beside what `taactl cert verify` says of them. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
+import { bytesOf, hexOf } from '../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { encodePem } from '../../../src/pki/pem.js';
+import type { Language, Presentation } from '../../../src/verify/answer/text.js';
+import { examine, recognise } from '../../../src/public/examination.js';
+import { answerOf } from '../../../src/public/finding-words.js';
+import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { taiNs } from '../../../src/time/types.js';
+import { formatUtc } from '../../../src/time/utc-label.js';
+import { decodeBracket } from '../../../src/verify/moment/bracket.js';
+import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { decodeReceipt } from '../../../src/verify/log/receipt.js';
+import { S } from '../../support/authority/cluster.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { taactl } from '../../support/taactl/run.js';
+import { AuditedDevice, DAY, instant, LEASE } from '../../support/verify/audited-device.js';
+import { fixture } from '../../support/verify/fixtures.js';
+
+const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
+const [genesis, bracket, token] = [
+  golden('formats/bracket-genesis.cbor'),
+  golden('formats/bracket.cbor'),
+  golden('tokens/rsa.tsr'),
+];
+const [first = bracket, next = bracket] = decodeBracket(bracket).receipts;
+const { certificate } = decodeReceipt(first);
+
+const findingOf = (files: readonly Uint8Array[], typed: { at?: string; published?: string } = {}) =>
+  examine({ files: files.map(recognise), at: '', published: '', ...typed });
+
+const wordsOf = ({ title, lead, sections }: Presentation, language: Language): string =>
+  [title, lead, ...sections.flatMap(({ lines }) => lines.map(({ text }) => text))]
+    .map((one) => one[language])
+    .join('\n');
+
+test('files are recognised by what they hold, also as PEM', (t) => {
+  const armoured = bytesOf(
+    encodePem('CERTIFICATE', certificate).replaceAll('CERTIFICATE', 'CMS').replaceAll('\n', '\r\n'),
+  );
+  const files = [
+    genesis,
+    bracket,
+    first,
+    certificate,
+    armoured,
+    token,
+    golden('tokens/sha1.tsr'),
+    golden('tokens/rsa.crt'),
+    new Uint8Array(0),
+  ];
+  t.deepEqual(
+    files.map((file) => recognise(file).kind),
+    ['genesis', 'bracket', 'receipt', 'certificate', 'certificate', 'token', 'token', 'unknown', 'unknown'],
+  );
+});
+
+test('what is missing or too much is asked for, and never taken for a verdict', (t) => {
+  const cases = {
+    evidence: findingOf([genesis, token]),
+    genesis: findingOf([first]),
+    moment: findingOf([genesis, first, next]),
+    knownFiles: findingOf([genesis, first, bytesOf('Dear court')]),
+    oneOfEach: findingOf([genesis, golden('formats/members-genesis.cbor'), first]),
+    oneQuestion: findingOf([genesis, bracket, token], { at: '2026-12-23' }),
+    readableMoment: findingOf([genesis, bracket], { at: '01/02/2026' }),
+    readableHash: findingOf([genesis, first], { published: 'abc' }),
+  };
+  for (const [lack, finding] of Object.entries(cases)) t.like(finding, { is: 'lacking', lack });
+});
+
+test('a certificate holds with its own receipt only, also beside other evidence', (t) => {
+  t.like(findingOf([certificate, genesis, first]), { is: 'certificate' });
+  t.like(findingOf([certificate, genesis]), { codes: ['RECEIPT_MISSING'] });
+  t.like(findingOf([certificate, genesis, next]), { codes: ['RECEIPT_OF_ANOTHER_CERTIFICATE'] });
+  t.like(findingOf([certificate, genesis, bracket, token]), { codes: ['RECEIPT_MISSING'] });
+  t.like(findingOf([genesis, bracket, golden('tokens/sha1.tsr')]), { judged: { answer: 'notShown' } });
+});
+
+test('an answer depends on the genesis, and says so until its published hash is typed', (t) => {
+  const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
+  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const lead = (published: string): string => shown(published).lead.en;
+  t.regex(lead(''), /if the genesis is the right one.*laboratory/);
+  t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the right one|not the one/);
+  t.regex(shown('0'.repeat(64)).title.en, /^Not verified: this genesis is not the one whose hash you typed/);
+});
+
+test('the page and taactl give the same answer for each moment of a story', async (t) => {
+  const tsa = new AuditedDevice();
+  const { device } = tsa;
+  const passed = tsa.audit();
+  tsa.wait(30n * S);
+  tsa.order({ command: 'stopClient', device, reason: '<b>\u202eroom open' });
+  tsa.wait(30n * S);
+  tsa.order({ command: 'releaseClient', device, reason: 'closed' });
+  const again = tsa.audit();
+  tsa.wait(LEASE + 600n * S);
+  const late = tsa.audit();
+  tsa.wait(30n * S);
+  tsa.audit(700_000_000n);
+  tsa.wait(3n * DAY);
+  tsa.audit();
+  const directory = directoryFor(t, 'taa-page-');
+  const [genesisFile, file] = [join(directory, 'genesis'), join(directory, 'bracket')];
+  writeFileSync(genesisFile, tsa.genesisFile);
+  const moments = [
+    [again + 20n * S, 0, /^Provisional: the clock was vouched for/, /^暫定：時計は保証され/],
+    [
+      passed + 45n * S,
+      6,
+      /^No: a stop order stood since .*\u2068<b>room open\u2069/,
+      /停止指示が出ていました/,
+    ],
+    [
+      again + LEASE + 60n * S,
+      6,
+      /^No: the lease of audit 2 had ended/,
+      /監査 2 のリースは .*（日本時間）に終了/,
+    ],
+    [late + 60n * S, 6, /^No: audit 4 failed at/, /監査 4 が .*不合格になりました/],
+  ] as const;
+  for (const [moment, code, en, ja] of moments) {
+    const evidence = await bracketFromLog(tsa.log(), device, instant(moment).at);
+    const at = formatUtc(taiNs(moment), builtinLeapTable);
+    writeFileSync(file, evidence);
+    t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, code);
+    const answer = answerOf(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
+    t.is(answer.tone, code === 0 ? 'doubt' : 'bad');
+    t.regex(wordsOf(answer, 'en'), en);
+    t.regex(wordsOf(answer, 'ja'), ja);
+  }
+});

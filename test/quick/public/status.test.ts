@@ -1,0 +1,135 @@
+/** The status for everybody: who may sign it, how it ages, and what it makes of the answers of the nodes. */
+
+import { createPrivateKey } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { publicStatusOf, type Heard } from '../../../cmd/taactl/commands/service/public-status.js';
+import { bytesOf } from '../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { protectKey } from '../../../src/pki/key-protection.js';
+import { encodePem } from '../../../src/pki/pem.js';
+import { statusAnswer } from '../../../src/public/status-words.js';
+import { verifyStatus } from '../../../src/public/status.js';
+import { taiFromDate } from '../../../src/time/leap-table.js';
+import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { cluster, startFake } from '../../support/rpc/fake-node.js';
+import { taactl } from '../../support/taactl/run.js';
+import { fixture } from '../../support/verify/fixtures.js';
+import { born, genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
+import { signingCluster } from '../../support/public/signed-status.js';
+
+const { genesisFile, trusted, status, signed } = signingCluster();
+
+test('a status holds only as the staff of this cluster signed it, for a day at most', (t) => {
+  const fault = (file: string): string => {
+    const verdict = verifyStatus(bytesOf(file), trusted);
+    return verdict.ok ? 'none' : verdict.message;
+  };
+  t.like(verifyStatus(bytesOf(signed()), trusted), { ...status, signer: { name: 'status-page' } });
+  t.regex(fault(signed().replace('reduced', 'operating')), /signature is wrong/);
+  for (const role of ['client', 'subscriber'] as const)
+    t.regex(fault(signed({}, role)), /is not of the staff/);
+  t.regex(fault(signingCluster().signed()), /another genesis/);
+  t.not(fault(signingCluster().signed({ genesis: status.genesis })), 'none', 'under another root');
+  t.regex(fault(signed({ stale: born + 100_000 })), /more than a day/);
+  t.regex(fault(signed({ made: born + 6000, stale: born + 7000 })), /expired|ended|until/);
+  for (const file of ['', 'null', '{}', signed().replace(/"chain": \[[^\]]*/, '"chain": [')])
+    t.regex(fault(file), /not a status/);
+});
+
+test('a stale status says what was, and nothing about the present', (t) => {
+  const verified = verifyStatus(bytesOf(signed({ service: 'operating' })), trusted);
+  if (!verified.ok) throw new Error(verified.message);
+  const at = (seconds: number) => statusAnswer(verified, taiFromDate(seconds * 1000));
+  t.like(at(status.stale - 1), { tone: 'good', title: { en: 'All sites are in service' } });
+  t.like(at(status.stale), { tone: 'doubt', title: { en: 'This status is out of date' } });
+  t.true(at(status.stale).sections.every(({ lines }) => lines.every(({ tone }) => tone !== 'good')));
+  t.like(at(status.made - 3600), { tone: 'doubt' });
+});
+
+test('the state of the service follows from its members, and names nobody whom it serves', (t) => {
+  const members = [
+    { node: 'a', site: 'tokyo', kind: 'full' },
+    { node: 'b', site: 'osaka', kind: 'full' },
+    { node: 'c', site: 'osaka', kind: 'witness' },
+    { node: 'd', site: 'sapporo', kind: 'witness' },
+  ];
+  const of = (well: string, interruptions: Heard['interruptions'] = [], ill = '') => {
+    const views = members
+      .filter(({ node }) => (well + ill).includes(node))
+      .map(({ node }) => ({ node, impairments: ill.includes(node) ? ['NO_QUORUM'] : [] }));
+    return publicStatusOf({ members, views, interruptions });
+  };
+  const stop = (scope: string, name: string, inForce = true, final = false) => ({
+    ...{ leafIndex: '7', fromTaiNs: '1800000037000000000', untilTaiNs: '0', reason: 'for Secret Ltd' },
+    ...{ scope, name, inForce, final },
+  });
+  t.like(of('abcd'), { service: 'operating' });
+  t.like(of('acd'), {
+    service: 'reduced',
+    sites: [{ site: 'osaka', state: 'silent' }, { state: 'supporting' }],
+  });
+  t.like(of('cd', [], 'ab'), { service: 'impaired' });
+  t.like(of(''), { service: 'unreachable' });
+  t.like(of('abcd', [stop('site', 'osaka')]), { service: 'reduced', sites: [{ state: 'interrupted' }] });
+  t.like(of('abcd', [stop('all', '', false)]), {
+    service: 'operating',
+    interruptions: [{ site: null, from: 1_800_000_000 }],
+  });
+  t.like(of('abcd', [stop('all', '')]), { service: 'interrupted' });
+  t.like(of('abcd', [stop('all', '', true, true)]), { service: 'ended' });
+  t.notRegex(
+    JSON.stringify(
+      of('abcd', [stop('device', 'secret'), stop('subscriber', 'secret'), stop('site', 'osaka')]),
+    ),
+    /secret/i,
+  );
+});
+
+test('the golden status holds under its genesis', (t) => {
+  const golden = (name: string): Uint8Array => readFileSync(fixture(`formats/${name}`));
+  const verdict = verifyStatus(
+    golden('status.json'),
+    verifyGenesis(golden('status-genesis.cbor'), nodeVerifier),
+  );
+  t.like(verdict, { ok: true, service: 'reduced', signer: { role: 'auditor' } });
+});
+
+test('taactl writes what a node says, also that none answers, and nothing that visitors would refuse', async (t) => {
+  const { node, servers } = await startFake(t);
+  const directory = directoryFor(t, 'taa-status-');
+  const file = (name: string, contents: string | Uint8Array): string => {
+    writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const { genesis, admin } = genesisFixture();
+  const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
+  const { chain, key } = cluster.material('auditor', 'status-page');
+  const out = join(directory, 'www');
+  const flags = [
+    ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
+    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
+    ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+    ...['--key', file('own.key', protectKey(createPrivateKey(key), bytesOf('a long passphrase')))],
+    ...['--passphrase-file', file('passphrase', 'a long passphrase')],
+  ];
+  const write = (trust: Uint8Array, ...more: readonly string[]) =>
+    taactl([...flags, '--genesis', file('genesis', trust), ...more]);
+  const written = () =>
+    verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
+
+  t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
+  t.regex((await write(ours, '--stale-after', '2d')).err, /from 1min to 1d/);
+  t.false(existsSync(out));
+  t.like(await write(ours), { code: 0, err: '' });
+  t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
+  t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
+  node.doors.admin.status = () => {
+    throw new RpcError('SHUTTING_DOWN');
+  };
+  t.like(await write(ours), { code: 0, err: '' });
+  t.like(written(), { service: 'unreachable' });
+});

@@ -1,0 +1,101 @@
+/** Lists of entries as people write them: what cannot be read in one way only is refused with its line. */
+
+import test from 'ava';
+import { responsibleAs, sitesAs, subscribersAs } from '../../../cmd/taactl/commands/register/entry-names.js';
+import { parseDay, plainFields, textsDocument } from '../../../cmd/taactl/commands/register/entry-options.js';
+import { rowsIn } from '../../../cmd/taactl/commands/register/list-file.js';
+import { documentOf } from '../../../src/operator/documents.js';
+import { entryOf } from '../../../src/register/entry-list.js';
+import { decodeTexts, MAX_NOTE } from '../../../src/register/texts.js';
+import { text } from '../../support/verify/random.js';
+
+test('of two columns with one meaning, the last one won', (t) => {
+  t.throws(() => rowsIn('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
+    message: 'a.csv, line 1: "発行日" and "開始日" both mean from; keep one of them',
+  });
+  t.throws(() => rowsIn('a.yaml', text('- kind: training\n  title: A\n- title: B\n  Name: C\n')), {
+    message: 'a.yaml, line 3: "title" and "Name" both mean title; keep one of them',
+  });
+  const wide = 'No,#,kind,title,file,file,file,note,remarks\n1,1,training,A,a.pdf,,b.pdf,one,two\n';
+  t.like(rowsIn('a.csv', text(wide)), [{ line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } }]);
+});
+
+test('a comma in a title cut it short', (t) => {
+  t.throws(() => rowsIn('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
+    message: /^a\.csv, line 3: it has more cells than the 2 of the header; put quotes/,
+  });
+  t.like(rowsIn('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
+    { cells: { title: 'Course, spring' } },
+  ]);
+});
+
+test('the header decides the separator, whatever the cells and a title hold', (t) => {
+  const sites = 'tokyo;osaka;fukuoka;sapporo';
+  const rows = (list: string) => rowsIn('a.csv', text(list)).map(({ cells }) => cells);
+  t.like(rows(`Papers; 2027; all; sites\nkind,title,site\n${`a,t,${sites}\n`.repeat(5)}`), [
+    { title: 't', sites },
+  ]);
+  t.like(rows(`Papers, 2027\n"kind";"title"\n${'a;one, two, three, four\n'.repeat(5)}`), [
+    { title: 'one, two, three, four' },
+  ]);
+  t.like(rows('\u200b種類\t件名\tValid　Until\na\tb,c;d,e;f\t無期限\n'), [
+    { title: 'b,c;d,e;f', until: '無期限' },
+  ]);
+  t.like(entryOf({ kind: 'ＴＲＡＩＮＩＮＧ\u200b', title: 't', sites: 'tokyo，osaka；kobe' }), {
+    kind: 'training',
+    fields: { sites: ['tokyo', 'osaka', 'kobe'] },
+  });
+});
+
+test('a paper may be valid without an end', (t) => {
+  for (const until of ['無期限', '期限なし', 'Indefinite', '－'])
+    t.deepEqual(plainFields({ until }), { until: null });
+});
+
+test('a long note was taken, and then the entry had neither note nor title', (t) => {
+  const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
+  const longest = '長'.repeat(MAX_NOTE);
+  const files = Array.from({ length: 64 }, () => '名'.repeat(255));
+  const texts = { title: '\ufa19ガ', people: longest, note: longest, files };
+  t.deepEqual(decodeTexts(textsDocument({ ...texts, title: '\ufa19カ\u3099' }, make).bytes), texts);
+  t.throws(() => textsDocument({ ...texts, note: `${longest}.` }, make), { message: /note has 20001 char/ });
+  t.throws(() => textsDocument({ ...texts, files: [...files, 'a'] }, make), { message: /65 documents/ });
+});
+
+test('a day that an entry cannot hold is refused with what to do', (t) => {
+  t.throws(() => parseDay('until', '9999/12/31'), {
+    message: /^until: .*name a nearer day, or none/,
+  });
+  t.throws(() => parseDay('from', '昭和39年10月1日'), {
+    message: /between 1970-01-02 and 2243-.*into the note/,
+  });
+});
+
+test('a day that was set could not be taken back', (t) => {
+  t.deepEqual(plainFields({ from: '2026-04-01', until: 'なし', due: 'None' }), {
+    from: 20_544,
+    until: null,
+    due: null,
+  });
+});
+
+test('a change could empty the title that an opening demands', (t) => {
+  t.throws(() => plainFields({ title: ' ' }), { message: /--title is empty/ });
+});
+
+const known = { people: ['suzuki', 'Ito', 'ITO'], sites: ['tokyo'], subscribers: ['s-1'] };
+
+test('a registered person in other letters was taken for an outsider, whom nobody tells', (t) => {
+  t.deepEqual(responsibleAs('Suzuki', known), { responsible: 'suzuki', people: '' });
+  t.deepEqual(responsibleAs('ITO', known), { responsible: 'ITO', people: '' });
+  t.deepEqual(responsibleAs('ito', known), { responsible: '-', people: 'ito' });
+});
+
+test('sites and subscribers get their own spelling; only a paper may name a subscriber who is to come', (t) => {
+  t.deepEqual(sitesAs(['ＴＯＫＹＯ', 'kobe'], known, true), ['tokyo', 'kobe']);
+  t.true('fault' in sitesAs(['kobe'], known, false));
+  t.deepEqual(subscribersAs(['S-1', 'All'], known, 'incident'), ['s-1', 'all']);
+  t.true('fault' in subscribersAs(['s-2'], known, 'incident'));
+  t.true('fault' in subscribersAs([''], known, 'training'));
+  t.deepEqual(subscribersAs(['s-2'], known, 'training'), ['s-2']);
+});

@@ -1,0 +1,26 @@
+/** An entry is changed through a node that does not have its texts yet. */
+
+import test from 'ava';
+import { withTexts } from '../../../cmd/taactl/commands/register/entries.js';
+import { documentOf } from '../../../src/operator/documents.js';
+import { encodeTexts } from '../../../src/register/texts.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+
+const texts = { title: '検査済証', people: 'Facilities', note: 'room 2', files: ['plan.pdf'] };
+const { hash, salt, bytes } = documentOf(new Uint8Array(32), encodeTexts(texts));
+const blank = { title: '', people: '', note: '', files: [''] };
+const entry = { ...blank, texts: hash, textsMissing: true, documents: [new Uint8Array(32)] };
+
+const where = (call: () => Promise<unknown>) => withTexts({ connection: { call } } as never, entry as never);
+
+test('title and note were replaced by nothing: they come from another node', async (t) => {
+  t.like(await where(() => Promise.resolve({ value: { salt, size: bytes.length, data: bytes } })), texts);
+});
+
+test('while no node gives them the change waits; when they were erased it goes on without', async (t) => {
+  await t.throwsAsync(
+    where(() => Promise.reject(new RpcError('CATCHING_UP'))),
+    { instanceOf: RpcError },
+  );
+  t.like(await where(() => Promise.reject(new RpcError('NOT_FOUND'))), blank);
+});

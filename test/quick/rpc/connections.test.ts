@@ -1,0 +1,152 @@
+/** Connections that nobody needs leave the node its files, and none outlives its listener. */
+
+import { once } from 'node:events';
+import { Server as NetServer, connect } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { Server } from '@grpc/grpc-js';
+import test from 'ava';
+import { secureContextOptions } from '../../../src/pki/tls.js';
+import { limitConnections } from '../../../src/rpc/connections.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { HandshakePace } from '../../../src/rpc/handshake-pace.js';
+import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
+
+test('connections beyond the limit are closed as they come; those that stand go on', async (t) => {
+  const connections = { peers: 4, clients: 4, administration: 4 };
+  const { servers } = await startFake(t, { limits: { connections } });
+  for (const name of ['peers', 'clients', 'administration'] as const) {
+    const sockets = Array.from({ length: 5 }, () => connect(servers.ports[name], '127.0.0.1'));
+    t.teardown(() => sockets.forEach((socket) => socket.destroy()));
+    const closed = await Promise.race(
+      sockets.map(async (socket) => once(socket, 'close').then(() => socket)),
+    );
+    const open = sockets.filter((socket) => socket !== closed);
+    t.true(
+      open.every(({ destroyed }) => !destroyed),
+      name,
+    );
+  }
+});
+
+test('whoever holds one certificate cannot take the connections of all others', async (t) => {
+  const { servers } = await startFake(t, { limits: { connectionsPerCertificate: 2 } });
+  const [greedy, modest] = [cluster.material('client', 'greedy'), cluster.material('client', 'modest')];
+  const connected = async (material: typeof greedy) => {
+    const socket = connectTls({
+      ...secureContextOptions(material),
+      host: '127.0.0.1',
+      port: servers.ports.clients,
+      ALPNProtocols: ['h2'],
+      checkServerIdentity: () => undefined,
+    });
+    t.teardown(() => socket.destroy());
+    socket.on('error', () => undefined);
+    socket.resume();
+    await once(socket, 'secureConnect');
+    return socket;
+  };
+  const [first] = [await connected(greedy), await connected(greedy)];
+  await once(await connected(greedy), 'close');
+  const other = await connected(modest);
+  first.destroy();
+  await until(() => first.closed, 'the first one to end');
+  const again = await connected(greedy);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  t.false(other.destroyed || again.destroyed, 'room for others, and for it again');
+});
+
+test('a connection that could not be accepted ended the whole node', async (t) => {
+  const told: string[] = [];
+  const { servers } = await startFake(t, {
+    onAcceptError: (listener, { message }) => told.push(`${listener}: ${message}`),
+  });
+  const listening = (process as unknown as { _getActiveHandles(): unknown[] })
+    ._getActiveHandles()
+    .filter((handle) => handle instanceof NetServer);
+  for (const [name, port] of Object.entries(servers.ports)) {
+    const server = listening.find((one) => (one.address() as AddressInfo).port === port);
+    // As Node does it. While the host is short of files, this happens thousands of times a second.
+    for (let i = 0; i < 3; i += 1) server?.emit('error', new Error('accept ENFILE'));
+    t.is(told.pop(), `${name}: accept ENFILE`);
+    t.deepEqual(told, [], 'once');
+  }
+});
+
+test('a listener that closes breaks what does not end by itself', async (t) => {
+  const { servers, client } = await startFake(t);
+  const tail = client('taa.v1.LogService', 'administration', ['auditor', 'a']).Tail({ start: 0 });
+  await once(tail, 'data');
+  const ended = endOf(tail);
+  const begun = performance.now();
+  await servers.close(100);
+  t.true((await ended) instanceof RpcError);
+  t.true(performance.now() - begun < 5_000);
+});
+
+/** What begins every connection of HTTP/2, with settings that say nothing. */
+const PREFACE = Buffer.concat([
+  Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
+  Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
+]);
+
+test('a peer may answer a ping late, because a window of data stands before it; nobody else has one', async (t) => {
+  const { servers } = await startFake(t);
+  const silent = (port: number, role: 'node' | 'auditor') => {
+    const socket = connectTls({
+      ...secureContextOptions(cluster.material(role, 'n2')),
+      host: '127.0.0.1',
+      port,
+      ALPNProtocols: ['h2'],
+      checkServerIdentity: () => undefined,
+    });
+    socket.on('error', () => undefined);
+    socket.write(PREFACE);
+    socket.resume();
+    t.teardown(() => socket.destroy());
+    return socket;
+  };
+  const peer = silent(servers.ports.peers, 'node');
+  await once(peer, 'secureConnect');
+  await once(silent(servers.ports.administration, 'auditor'), 'close');
+  t.false(peer.readableEnded || peer.destroyed);
+});
+
+test('the handshake of a client that had given up was begun all the same', async (t) => {
+  const listener = new NetServer({ allowHalfOpen: true });
+  const begun: number[] = [];
+  listener.on('connection', (socket) => {
+    begun.push(socket.remotePort ?? 0);
+    socket.resume();
+    // As a handshake does, so that those behind it wait.
+    const until = performance.now() + 20;
+    while (performance.now() < until);
+  });
+  const server = { http2Servers: new Map([[listener, { sessions: new Set() }]]) } as unknown as Server;
+  // No quiet time, however long the machine does something else: what comes after the first sixteen has to wait.
+  const clock = {
+    now: () => 0,
+    afterTurn: (task: () => void) => void setImmediate(task),
+    after: (_ms: number, task: () => void) => void setTimeout(task, 20),
+  };
+  limitConnections(server, 100, 100, () => new HandshakePace(clock));
+  listener.listen(0, '127.0.0.1');
+  await once(listener, 'listening');
+  t.teardown(() => listener.close());
+  const { port } = listener.address() as AddressInfo;
+  const sockets = Array.from({ length: 30 }, () => connect(port, '127.0.0.1'));
+  t.teardown(() => sockets.forEach((socket) => socket.destroy()));
+  const [gone, patient] = [sockets.slice(25), sockets.slice(0, 25)];
+  const ports = new Map<Socket, number | undefined>();
+  await Promise.all(
+    sockets.map(async (socket) => {
+      await once(socket, 'connect');
+      ports.set(socket, socket.localPort);
+      socket.resume();
+      socket.write('the first message');
+      if (gone.includes(socket)) socket.end();
+    }),
+  );
+  await until(() => begun.length >= patient.length && gone.every(({ closed }) => closed), 'all to be done');
+  t.deepEqual([...begun].sort(), patient.map((socket) => ports.get(socket) ?? 0).sort());
+});

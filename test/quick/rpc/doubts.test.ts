@@ -1,0 +1,125 @@
+/** The calls about doubts, served from a real state machine: what each caller gets, and how recent it is. */
+
+import test, { type ExecutionContext } from 'ava';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { ServedDoubts } from '../../../src/host/backends/doubts.js';
+import { fetchDoubtsFile, listDoubts } from '../../../src/operator/doubts.js';
+import { verifyDoubts } from '../../../src/verify/doubts/file.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { MS, registration, runOf, S, START } from '../../support/authority/cluster.js';
+import { clockChange } from '../../support/authority/doubt-stories.js';
+import { text } from '../../support/verify/random.js';
+import { answerOf, cluster as pki } from '../../support/rpc/fake-node.js';
+import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+
+async function served(t: ExecutionContext, version = 7) {
+  const world = new TwoSubscribers();
+  const { cluster } = world;
+  if (version === 7) {
+    for (const { id } of world.genesis.members)
+      cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 7 });
+    world.order({ command: 'raiseVersion', version: 7 });
+  }
+  const servers = await world.serve(t);
+  const network = { hasQuorum: true, proposals: 0 };
+  const doubtRoot = (done: (outcome: { readonly status: string }) => void): void => {
+    network.proposals += 1;
+    if (network.hasQuorum) cluster.propose('n1', { kind: 'doubtRoot' });
+    queueMicrotask(() => done({ status: network.hasQuorum ? 'accepted' : 'unknown' }));
+  };
+  const doubts = new ServedDoubts(
+    { authority: cluster.authority, testimony: { doubtRoot } },
+    {
+      checkpoint: (size) => world.log().checkpoint(size),
+      inclusionProof: async (leaf, size) => ({ ...(await world.log().inclusionProof(leaf, size)), size }),
+      body: (hash) =>
+        world
+          .log()
+          .body(hash)
+          .then(({ salt, body }) => ({ salt, bytes: body })),
+    },
+    () => Number(cluster.now / MS),
+  );
+  servers.node.doors.doubts.known = () => doubts.known();
+  servers.node.doors.doubts.file = (...given) => doubts.file(...given);
+  const fetch = async () => {
+    const fetched = await fetchDoubtsFile(servers.connection, world.device);
+    return fetched.ok ? verifyDoubts(fetched.file, world.trust, nodeVerifier) : fetched;
+  };
+  return { world, servers, network, doubts, fetch };
+}
+
+test.serial('a fetched doubts file is dated now, and without a quorum as of the last root', async (t) => {
+  const { world, network, doubts, fetch } = await served(t);
+  network.hasQuorum = false;
+  await t.throwsAsync(fetch, { message: /no list of doubts is on record/ });
+  network.hasQuorum = true;
+  world.wait(30n * S);
+  t.like(await fetch(), { ok: true, device: world.device, asOf: START + 30n * S, complete: false });
+  t.regex(doubts.warnings.join(), /taactl doubt enter/);
+  world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });
+  t.deepEqual(doubts.warnings, []);
+  world.wait(90n * S);
+  network.hasQuorum = false;
+  t.like(await fetch(), { ok: true, asOf: START + 30n * S, complete: true });
+});
+
+test.serial(
+  'a subscriber is listed its own doubts and those of everybody, without other devices',
+  async (t) => {
+    const { world, servers } = await served(t);
+    const { device, rivalDevice } = world;
+    for (const units of [[device, rivalDevice].sort(), [rivalDevice]]) {
+      const uses = { units, node: null, retired: null };
+      world.order({ command: 'compromiseKey', spki: text(units.join()), since: null, uses, reason: '' });
+    }
+    world.cluster.propose('n1', clockChange(START, 'synchronised', 'disrupted', 'outvoted'));
+    const shared = world.cluster.authority.doubts().doubts[0]?.id ?? 0;
+    world.order({ command: 'withdrawDoubt', doubt: shared, reason: '' });
+    const [first, , common] = world.cluster.authority.doubts().doubts;
+    t.deepEqual(await listDoubts(servers.connection), {
+      doubts: [{ ...first, devices: [device] }, common],
+      complete: false,
+    });
+  },
+);
+
+test.serial(
+  'callers cannot make the log grow by asking, and still get every new doubt and device at once',
+  async (t) => {
+    const { world, network, doubts, fetch } = await served(t);
+    const ask = (device: string, isForStaff: boolean) =>
+      doubts.file(device, isForStaff, new AbortController().signal);
+    await Promise.all(Array.from({ length: 5 }, () => ask(world.device, true)));
+    t.is(network.proposals, 1, 'concurrent calls share one');
+    world.wait(59n * S);
+    t.like(await fetch(), { asOf: START });
+    world.cluster.propose('n1', clockChange(world.cluster.now, 'synchronised', 'disrupted', 'outvoted'));
+    t.like(await fetch(), { asOf: START + 59n * S, doubts: [{ cause: 'clockFault' }] });
+    t.is(network.proposals, 1, 'a subscriber gets the last root for a minute');
+    await ask(world.device, true);
+    await ask(world.device, true);
+    t.is(network.proposals, 2, 'staff get it for a second');
+    const newcomer = { ...registration('newcomer'), spki: world.key.spki };
+    world.order(newcomer);
+    await ask(world.cluster.authority.deviceByIdentity(newcomer.identity)?.id ?? '', false);
+    t.is(network.proposals, 3);
+    world.wait(60n * S);
+    t.like(await fetch(), { asOf: world.cluster.now });
+  },
+);
+
+test.serial('a TSA gets the doubts file of its own device only', async (t) => {
+  const { world, servers } = await served(t);
+  servers.node.refuse = () => null;
+  const log = servers.client('taa.v1.LogService', 'clients', pki.material('client', world.name));
+  const ask = (device: string) => answerOf((done) => log.GetDoubts({ device }, done));
+  t.false((await ask(world.device)) instanceof RpcError);
+  for (const device of [world.rivalDevice, 'd-0']) t.like(await ask(device), { reason: 'NOT_YOUR_RECORD' });
+});
+
+test.serial('a cluster at version 6 says that it keeps no doubts', async (t) => {
+  const { servers, fetch } = await served(t, 6);
+  t.like(await fetch(), { ok: false, reason: 'NOT_KEPT' });
+  t.is(await listDoubts(servers.connection), null);
+});

@@ -1,0 +1,53 @@
+import test from 'ava';
+import { Turns } from '../../../src/rpc/fair-queue.js';
+
+const { signal } = new AbortController();
+
+function turnsOf(each = 100, together = 100) {
+  const clock = {
+    time: 0,
+    now: () => clock.time,
+    pause: (ms: number) => Promise.resolve(void (clock.time += ms)),
+  };
+  return { clock, turns: new Turns({ each, together, share: 0.25, burstMs: 100 }, clock) };
+}
+
+test('a subscriber with many questions lets another one go before the second', async (t) => {
+  const { turns } = turnsOf();
+  const order: string[] = [];
+  await Promise.all(
+    ['a', 'a', 'a', 'b', 'c', 'b'].map((who) => turns.take(who, signal, () => order.push(who))),
+  );
+  t.is(order.join(''), 'abcaba');
+});
+
+test('after a burst subscribers get their share of the time, and a quiet while saves up no more', async (t) => {
+  const { clock, turns } = turnsOf();
+  const work = (count: number) =>
+    Promise.all(
+      Array.from({ length: count }, (_, i) => turns.take(`s${i}`, signal, () => (clock.time += 50))),
+    );
+  await work(2);
+  t.is(clock.time, 100, 'without a pause');
+  clock.time = 1e9;
+  await work(100);
+  t.true(clock.time - 1e9 > 19_000 && clock.time - 1e9 <= 20_000, `${clock.time - 1e9} ms for 5 s of work`);
+});
+
+test('too many questions are refused at once; a failed or abandoned one frees its place', async (t) => {
+  const { turns } = turnsOf(2, 3);
+  const gone = new AbortController();
+  const taken = [
+    turns.take('a', signal, () => Promise.reject(new Error('failed'))),
+    turns.take('a', gone.signal, () => 'for nobody'),
+    turns.take('a', signal, () => 'third'),
+    turns.take('b', signal, () => 'answered'),
+    turns.take('c', signal, () => 'fourth'),
+  ];
+  gone.abort();
+  const ends = (await Promise.allSettled(taken)).map((end) =>
+    end.status === 'fulfilled' ? end.value : (end.reason as Error).message.split(':')[0],
+  );
+  t.deepEqual(ends, ['failed', 'CANCELLED', 'RATE_LIMITED', 'answered', 'OVERLOADED']);
+  t.is(await turns.take('a', signal, () => 'again'), 'again');
+});

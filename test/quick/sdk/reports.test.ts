@@ -1,0 +1,161 @@
+/** A device fetches the report of its subscriber over real TLS, and believes only what the receipt signs. */
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { bytesOf, hexOf } from '../../../src/base/bytes.js';
+import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
+import { encodePem } from '../../../src/pki/pem.js';
+import { generateKey, spkiOf } from '../../../src/pki/signer.js';
+import type { TlsMaterial } from '../../../src/pki/tls.js';
+import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
+import { startServers } from '../../../src/rpc/server.js';
+import { connect } from '../../../src/sdk/index.js';
+import { recordOf } from '../../../src/verify/log/audit-records.js';
+import { decodeReportReceipt, encodeReportReceipt, verifyReport } from '../../../src/verify/report-receipt.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { exampleReport } from '../../support/report/example.js';
+import { fakeNode, unobserved } from '../../support/rpc/fake-node.js';
+import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { taactl } from '../../support/taactl/run.js';
+import { DAY } from '../../support/verify/audited-device.js';
+import { born, clusterId } from '../../support/verify/genesis-fixture.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
+import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { pemOf } from '../../support/sdk/real-cluster.js';
+
+function december(): TwoSubscribers {
+  const world = new TwoSubscribers();
+  world.wait(32n * DAY);
+  return world;
+}
+
+function materialOf({ base }: TwoSubscribers, role: 'node' | 'client', name: string): TlsMaterial {
+  const key = generateKey('ecdsa-p256');
+  const validity = { notBefore: born, notAfter: born + 365 * 86_400 };
+  const identity = { clusterId, role, name };
+  return {
+    chain: [base.authority.issue({ identity, purpose: 'tls', spki: spkiOf(key), ...validity })],
+    key: encodePem('PRIVATE KEY', key.export({ type: 'pkcs8', format: 'der' })),
+    trustAnchors: [base.rootDer],
+  };
+}
+
+/** The device of s-1 at two nodes, which open no session. */
+async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
+  const any = { host: '127.0.0.1', port: 0 };
+  const start = async (name: string) => {
+    const node = fakeNode();
+    world.stand(node);
+    node.refuse = () => null;
+    const tls = materialOf(world, 'node', name);
+    const identity = { genesisHash: new Uint8Array(32), incarnation: new Uint8Array(16) };
+    const servers = await startServers({
+      listen: { peers: any, clients: any, administration: any, metrics: null },
+      peers: createPeerNetwork({ node: name, clusterId, ...identity, peers: [], tls }),
+      ...{ clusterId, tls, doors: node.doors, unready: () => [], ...unobserved },
+    });
+    t.teardown(() => servers.close(50));
+    return { doors: node.doors, endpoint: { node: name, address: `127.0.0.1:${servers.ports.clients}` } };
+  };
+  const nodes = [await start('n1'), await start('n2')] as const;
+  const store = directoryFor(t, 'taa-reports-');
+  const tls = pemOf(materialOf(world, 'client', world.name));
+  const endpoints = nodes.map(({ endpoint }) => endpoint);
+  const client = connect({ cluster: clusterId, trust: world.genesisFile, endpoints, tls, store });
+  t.teardown(() => client.close());
+  return { client, nodes, store };
+}
+
+test.serial(
+  'a device gets the newest confirmed report of its subscriber, or the one that it names',
+  async (t) => {
+    const world = december();
+    const [first, second] = [bytesOf('the first'), new Uint8Array(600_000).map((_, i) => i % 251)];
+    world.report('s-1', first);
+    world.report('s-1', second, 2);
+    world.report('s-1', bytesOf('not confirmed yet'), 3, null);
+    world.report('rival', bytesOf('of another'));
+    const { client, store } = await deviceAt(t, world);
+    const report = await client.report(MONTH);
+    t.like(report, { subscriber: 's-1', month: MONTH, number: 2, sha256: hexOf(sha256(second)) });
+    t.is(report.file, join(store, 'reports', '2026-11-2.cbor'));
+    t.true(
+      verifyReport(
+        readFileSync(report.file),
+        readFileSync(`${report.file}.receipt`),
+        world.trust,
+        nodeVerifier,
+      ).ok,
+    );
+    t.deepEqual((await client.report(MONTH, 1)).bytes, first);
+    await t.throwsAsync(client.report(MONTH, 3), { code: 'NOT_FOUND' });
+    await t.throwsAsync(client.report('2026-10'), { code: 'NOT_FOUND' });
+    await t.throwsAsync(client.report('../2026-11'), { code: 'OPTIONS_INVALID' });
+    await t.throwsAsync(client.report(MONTH, NaN), { code: 'OPTIONS_INVALID' });
+    await client.close();
+    await t.throwsAsync(client.report(MONTH), { code: 'CANCELLED' });
+  },
+);
+
+test.serial('a report that a node altered is not stored; one that is on its way is waited for', async (t) => {
+  const world = december();
+  world.report('s-1', bytesOf('three failures'));
+  const { client, nodes, store } = await deviceAt(t, world);
+  const [n1, n2] = [nodes[0].doors.register, nodes[1].doors.register];
+  const honest = n1.read.bind(n1);
+  n1.read = n2.read = async (...asked) => ({ ...(await honest(...asked)), bytes: bytesOf('never failures') });
+  await t.throwsAsync(client.report(MONTH), { code: 'VERIFICATION_FAILED' });
+  t.false(existsSync(join(store, 'reports')));
+  n2.read = honest;
+  t.is((await client.report(MONTH)).number, 1, 'from the other node');
+  let asked = 0;
+  n1.read = n2.read = (...part) =>
+    ++asked <= 2 ? Promise.reject(new RpcError('CATCHING_UP')) : honest(...part);
+  t.is((await client.report(MONTH)).number, 1);
+});
+
+test.serial('a receipt signs one file, and only with the confirmation of that report', async (t) => {
+  const world = december();
+  const { file } = (await exampleReport()).derived;
+  world.report('rival', file);
+  world.report('s-1', file);
+  const report = await (await deviceAt(t, world)).client.report(MONTH);
+  const receipt = decodeReportReceipt(report.receipt);
+  const { leaves } = world.cluster;
+  const index = leaves.findIndex((leaf) => recordOf(leaf, 'reportConfirmed') !== null);
+  const ofRival = { index, ...(await world.log().inclusionProof(index, leaves.length)) };
+  const forged = [
+    [{ confirmation: receipt.report }, /not a report and its confirmation/],
+    [{ confirmation: ofRival }, /not a report and its confirmation/],
+    [{ report: { ...receipt.report, index: 1 } }, /not in the log/],
+  ] as const;
+  for (const [change, why] of forged) {
+    const verdict = verifyReport(
+      file,
+      encodeReportReceipt({ ...receipt, ...change }),
+      world.trust,
+      nodeVerifier,
+    );
+    t.regex(verdict.ok ? '' : verdict.message, why);
+  }
+  const genesis = `${report.file}.genesis`;
+  const verify = async (subscriber: string, trusted: Uint8Array): Promise<number> => {
+    writeFileSync(genesis, trusted);
+    const files = ['--file', report.file, '--receipt', `${report.file}.receipt`, '--genesis', genesis];
+    return (await taactl(['report', 'verify', subscriber, MONTH, ...files])).code;
+  };
+  t.is(await verify('s-1', world.genesisFile), 0);
+  t.is(await verify('rival', world.genesisFile), 4);
+  t.is(await verify('s-1', december().genesisFile), 4, 'another cluster');
+});
+
+test('the golden receipt of a report goes on verifying', (t) => {
+  const golden = (name: string) => readFileSync(join(findPackageRoot(), 'test/fixtures/formats/tsa', name));
+  const trust = trustOfGenesis(verifyGenesis(golden('report-genesis.cbor'), nodeVerifier).genesis);
+  t.like(verifyReport(golden('report.cbor'), golden('report.cbor.receipt'), trust, nodeVerifier), {
+    ...{ ok: true, subscriber: 's-1', number: 1, node: 'n1', confirmedBy: 'n2' },
+  });
+});

@@ -1,0 +1,107 @@
+/** The lock of a store, with programs that crash, freeze, and run in other containers. */
+
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import test from 'ava';
+import type { ExecutionContext } from 'ava';
+import { SoleUse } from '../../../src/sdk/sole-use.js';
+import { StoreLock } from '../../../src/sdk/store-lock.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const QUICK = { beatMs: 40, silentMs: 400 };
+/** Another container, or another machine: its process ids mean nothing here. */
+const elsewhere = (name: string) => ({ name, began: () => '1' });
+
+function lockOf(t: ExecutionContext, ...of: ConstructorParameters<typeof StoreLock>): StoreLock {
+  const lock = new StoreLock(...of);
+  t.teardown(() => lock.release());
+  return lock;
+}
+
+/** Shows every now and then that its program lives. @returns what freezes it */
+function keepAlive(lock: StoreLock): () => Promise<unknown> {
+  let last: Promise<unknown> = Promise.resolve();
+  const timer = setInterval(() => {
+    last = lock.beat();
+  }, QUICK.beatMs);
+  return () => {
+    clearInterval(timer);
+    return last;
+  };
+}
+
+test('two programs opened one store without a word', async (t) => {
+  const place = directoryFor(t);
+  const first = lockOf(t, place);
+  const second = lockOf(t, place);
+  t.is(await first.take(), null);
+  t.regex((await second.take()) ?? '', /^process \d+ on ./);
+  t.is(await first.beat(), null);
+  await second.release();
+  t.is(await first.beat(), null, 'only its holder can release it');
+  await first.release();
+  t.is(await second.take(), null);
+  await second.release();
+});
+
+test('after a crash the next program has the store at once', async (t) => {
+  const place = directoryFor(t);
+  const module = new URL('../../../src/sdk/store-lock.js', import.meta.url).href;
+  const program = `const { StoreLock } = await import(${JSON.stringify(module)});
+    await new StoreLock(${JSON.stringify(place)}).take(); process.kill(process.pid, 'SIGKILL');`;
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program], { stdio: 'inherit' });
+  await new Promise((resolve) => child.once('exit', resolve));
+  t.regex(readFileSync(join(place, 'LOCK'), 'utf8'), new RegExp(`"pid":${child.pid}`));
+  const next = lockOf(t, place, { ...QUICK, silentMs: 600_000 });
+  if (process.platform === 'linux') t.is(await next.take(), null, 'without waiting for a sign of life');
+  await next.release();
+});
+
+test('a program in another container has the store for as long as it counts', async (t) => {
+  const place = directoryFor(t);
+  const there = lockOf(t, place, QUICK, elsewhere('there'));
+  const here = lockOf(t, place, QUICK, elsewhere('here'));
+  t.is(await there.take(), null);
+  const freeze = keepAlive(there);
+  t.not(await here.take(), null);
+  await freeze();
+  t.is(await here.take(), null, 'it is gone');
+  t.not(await there.beat(), null, 'it was only frozen, and hears that it has lost the store');
+  await there.release();
+  t.is(await here.beat(), null);
+});
+
+test('a client that was closed went on watching a program that had died elsewhere, for 6 s', async (t) => {
+  const place = directoryFor(t);
+  await lockOf(t, place, QUICK, elsewhere('gone')).take();
+  const before = readFileSync(join(place, 'LOCK'), 'utf8');
+  const use = new SoleUse(new StoreLock(place, { ...QUICK, silentMs: 20_000 }), () => undefined);
+  void use.start();
+  await delay(100);
+  const asked = performance.now();
+  await use.close();
+  t.true(performance.now() - asked < 5_000);
+  t.is(readFileSync(join(place, 'LOCK'), 'utf8'), before, 'it is not known to be gone');
+});
+
+test('of several programs that find a store abandoned, one gets it', async (t) => {
+  const place = directoryFor(t);
+  await lockOf(t, place, QUICK, elsewhere('gone')).take();
+  const heirs = ['a', 'b', 'c', 'd'].map((name) => lockOf(t, place, QUICK, elsewhere(name)));
+  const found = await Promise.all(heirs.map((lock) => lock.take()));
+  const winners = heirs.filter((_, at) => found[at] === null);
+  const after = await Promise.all(winners.map((lock) => lock.beat()));
+  t.is(after.filter((other) => other === null).length, 1);
+});
+
+test('what a crash left half-written, or somebody else wrote, locks nothing for good', async (t) => {
+  for (const text of ['', '{"id":"', '[1,2]', 'null', '{"pid":1}']) {
+    const place = directoryFor(t);
+    writeFileSync(join(place, 'LOCK'), text);
+    const lock = lockOf(t, place, QUICK);
+    t.is(await lock.take(), null, text);
+    await lock.release();
+  }
+});

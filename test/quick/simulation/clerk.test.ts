@@ -1,0 +1,27 @@
+/** Worlds in which people give orders about subscribers, interruptions and the register while everything else goes wrong. */
+import test from 'ava';
+import { describeWithClerk } from '../../support/simulation/description.js';
+import { runWorld } from '../../support/simulation/world.js';
+
+const SEEDS = 24;
+
+test('contacts, erasures, interruptions and entries leave all nodes alike, and the service goes on', (t) => {
+  const seen = new Set<string>();
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { violation, events } = runWorld(describeWithClerk(seed));
+    t.is(violation?.message, undefined, `seed ${seed}`);
+    for (const event of Object.keys(events)) seen.add(event);
+  }
+  for (const event of [
+    'setSubscriber',
+    'eraseSubscriber',
+    'suspendService',
+    'openEntry',
+    'closeEntry',
+    'compromiseKey',
+    'correctDoubt',
+    'withdrawDoubt',
+    'snapshot',
+  ])
+    t.true(seen.has(event), event);
+});

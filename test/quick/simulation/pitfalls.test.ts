@@ -1,0 +1,58 @@
+/** Each known bug is brought back as a mutant, or pitfalls.ts names what keeps it out; none of that may outlive its test. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import test from 'ava';
+import { mutants } from '../../support/simulation/mutants.js';
+import { pitfalls, type Pitfall } from '../../support/simulation/pitfalls.js';
+
+const textOf = (path: string): string => readFileSync(path, 'utf8').replace(/\s+/g, ' ');
+/** The simulators, without their list of known bugs. */
+const simulators = ['test/support/raft', 'test/support/simulation']
+  .flatMap((room) => readdirSync(room).map((name) => `${room}/${name}`))
+  .filter((path) => path.endsWith('.ts') && !path.includes('pitfalls'))
+  .map(textOf)
+  .join('\n');
+
+/** What an entry names, and is not there. */
+function missingFrom({ scripts = [], tests = [], simulated = [] }: Pitfall): readonly string[] {
+  const path = (file: string): string =>
+    [`test/slow/${file}.test.ts`].find(existsSync) ?? `test/quick/${file}.test.ts`;
+  return [
+    ...scripts.filter((name) => !existsSync(`test/support/raft/scripts/${name}.txt`)),
+    ...tests
+      .filter(([file, title = '']) => !existsSync(path(file)) || !textOf(path(file)).includes(title))
+      .map(([file, title = '']) => `${file}: ${title}`),
+    ...simulated.filter((name) => !new RegExp(`\\b${name}\\b`).test(simulators)),
+  ];
+}
+
+test('each known bug is a mutant, or stands in the list once with tests that are there', (t) => {
+  /** Without the letter of a variant: E2b is E2. */
+  const broughtBack = new Set(mutants.map(({ id }) => id.replace(/[a-z]$/, '')));
+  const known = [...broughtBack, ...pitfalls.map(({ id }) => id)];
+  t.true(known.length > 60);
+  t.is(new Set(known).size, known.length);
+  for (const pitfall of pitfalls) t.deepEqual(missingFrom(pitfall), [], pitfall.id);
+  const without = pitfalls.filter(({ scripts, tests, simulated }) => !scripts && !tests && !simulated);
+  t.deepEqual(
+    without.map(({ id }) => id),
+    ['R4'],
+  );
+});
+
+test('a test that is gone is missed', (t) => {
+  const gone = [
+    'a-story-that-nobody-tells',
+    'raft/core: a title that nobody gave',
+    'NoSuchInvariant',
+  ] as const;
+  t.deepEqual(
+    missingFrom({
+      id: 'E0',
+      bug: '',
+      scripts: [gone[0]],
+      tests: [['raft/core', 'a title that nobody gave']],
+      simulated: [gone[2]],
+    }),
+    gone,
+  );
+});

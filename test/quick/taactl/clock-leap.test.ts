@@ -1,0 +1,60 @@
+/** What an order about leap seconds leads to is said with it. */
+
+import test from 'ava';
+import { besideLists, stoppedBy } from '../../../cmd/taactl/commands/clock/leap.js';
+import type { NodeLeap } from '../../../cmd/taactl/commands/clock/answers.js';
+import { CliError } from '../../../cmd/taactl/cli/outcome.js';
+
+const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
+
+/** In December 2026, with the list of Bulletin C 72. */
+const node: NodeLeap = {
+  node: 'tokyo',
+  midnightPosixS: posix('2027-01-01').toString(),
+  list: 'none',
+  indicator: 'silent',
+  operator: 'silent',
+  decision: 'none',
+  tableHash: 'a9',
+  tableSource: 'IERS Bulletin C 72',
+  tableExpiresPosixS: posix('2027-06-28').toString(),
+  tableDaysLeft: '189',
+  approvedHash: 'a9',
+  approvedSource: 'IERS Bulletin C 72',
+  approved: true,
+  announcements: [],
+};
+
+test('an entry against the list says that nothing will be issued across that midnight, and how to take it back', (t) => {
+  const [said] = besideLists(posix('2027-01-01'), 'insert', [node]);
+  t.regex(said?.join(' ') ?? '', /CONTRADICTION the list says none: nothing is issued .* --change none/);
+  t.deepEqual(besideLists(posix('2027-01-01'), 'none', [node]), []);
+  t.deepEqual(besideLists(posix('2027-07-01'), 'insert', [node]), [], 'the list has ended by then');
+  t.regex(besideLists(posix('2027-04-01'), 'insert', [node]).join(), /if it says something else/);
+});
+
+test('a month that is over is refused if a list covers it; one that passed in doubt can still be settled', (t) => {
+  t.throws(() => besideLists(posix('2025-07-01'), 'insert', [node]), {
+    instanceOf: CliError,
+    message: /before 2025-07-01 has passed/,
+  });
+  const later = { ...node, midnightPosixS: posix('2027-08-01').toString() };
+  t.deepEqual(besideLists(posix('2027-07-01'), 'insert', [later]), []);
+});
+
+test('approving a list names the nodes that have another one and stop issuing', (t) => {
+  t.deepEqual(stoppedBy('a9', [node]), []);
+  const [said] = stoppedBy('b0', [
+    node,
+    { ...node, node: 'osaka' },
+    { ...node, node: 'kyoto', tableHash: 'b0' },
+  ]);
+  t.regex(said?.join(' ') ?? '', /^NOT ISSUING tokyo, osaka, from now on until this list is installed there/);
+});
+
+test('approving a list before it was installed anywhere stopped every node', (t) => {
+  const nodes = [node, { ...node, node: 'osaka' }];
+  t.throws(() => stoppedBy('b0', nodes), { instanceOf: CliError, message: /all would stop issuing/ });
+  t.regex(stoppedBy('b0', nodes, true).join(), /NOT ISSUING/);
+  t.deepEqual(stoppedBy('b0', []), [], 'nobody answers: no reason against an order');
+});

@@ -1,0 +1,184 @@
+/** What the documents tell a reader to do exists: commands with their options, scripts, files and sections. */
+
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import test from 'ava';
+import { encodePem } from '../../../src/pki/pem.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
+import { runInShell, runnableBlocks, type ScriptResult } from '../../support/taactl/documents.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const root = findPackageRoot();
+const documents = [
+  ...readdirSync(root).filter((name) => name.endsWith('.md')),
+  ...readdirSync(join(root, 'docs')).map((name) => join('docs', name)),
+];
+const read = (name: string): string => readFileSync(join(root, name), 'utf8');
+
+test('every taactl command in the documents exists, with its options', async (t) => {
+  const commands = documents.flatMap((name) => commandsIn(read(name)).map((command) => ({ name, command })));
+  t.true(commands.length > 100);
+  const refused: string[] = [];
+  for (const { name, command } of commands) {
+    const why = await refusalOf(command);
+    if (why !== null) refused.push(`${name}: ${command.text}: ${why}`);
+  }
+  t.deepEqual(refused, []);
+});
+
+test('a documented command that does not exist is found', async (t) => {
+  const found = commandsIn(
+    [
+      'Compare `taactl audit search`, `taactl audit\nget LEAF` and `taactl node list --colour`; see `taactl clock release`.',
+      '```sh',
+      'taactl node add nodes/nagoya/member.yaml # without its address',
+      'taactl node remove fukuoka \\',
+      "  --reason 'the site; closes' > answer",
+      '```',
+    ].join('\n'),
+  );
+  t.deepEqual(
+    await Promise.all(
+      found.map(async (command) => [command.args.join(' '), (await refusalOf(command)) === null]),
+    ),
+    [
+      ['node add nodes/nagoya/member.yaml', false],
+      ['node remove fukuoka --reason the site; closes', true],
+      ['audit search', false],
+      ['audit get LEAF', true],
+      ['node list --colour', false],
+      ['clock release', true],
+    ],
+  );
+});
+
+test('every npm script in the documents exists', (t) => {
+  const { scripts } = JSON.parse(read('package.json')) as {
+    readonly scripts: Readonly<Record<string, string>>;
+  };
+  const named = documents.flatMap((name) =>
+    [...read(name).matchAll(/npm run (?:(?:-s|--silent) )?([a-z-]+)/g)].map(([, script = '']) => script),
+  );
+  t.deepEqual(
+    named.filter((script) => scripts[script] === undefined),
+    [],
+  );
+});
+
+/** The names under which GitHub links to the headings of a document. */
+const sectionsOf = (markdown: string): readonly string[] =>
+  [...markdown.replaceAll(/^```[\s\S]*?^```/gm, '').matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N}\p{M}_ -]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+
+test('every link between the documents leads to a file and a section', (t) => {
+  const broken = documents.flatMap((name) =>
+    [...read(name).matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)\s]*))?\)/g)].flatMap(
+      ([link, file = '', section]) => {
+        const target = file === '' ? name : relative(root, join(root, dirname(name), file));
+        const leads =
+          existsSync(join(root, target)) &&
+          (section === undefined || sectionsOf(read(target)).includes(decodeURIComponent(section)));
+        return leads ? [] : [`${name}: ${link}`];
+      },
+    ),
+  );
+  t.deepEqual(broken, []);
+});
+
+const formatPages = ['docs/formats.md', 'docs/node-formats.md'].map(read).join('\n');
+
+test('every section about formats that the interfaces refer to exists', (t) => {
+  const folder = 'proto/taa/v1';
+  const named = readdirSync(join(root, folder)).flatMap((name) =>
+    [
+      ...read(join(folder, name))
+        .replaceAll(/\n\s*\/\/ /g, ' ')
+        .matchAll(/\(docs\/(?:node-)?formats\.md, ([^)]*)\)/g),
+    ].map(([, section = '']) => section),
+  );
+  t.true(named.length > 10);
+  const headings = [...formatPages.matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading);
+  t.deepEqual(
+    named.filter((section) => !headings.includes(section)),
+    [],
+  );
+});
+
+test('the pages about formats name the golden files: each one or, of a folder, some; and none that does not exist', (t) => {
+  const fixtures = join(root, 'test/fixtures');
+  const files = readdirSync(join(fixtures, 'formats'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(fixtures, join(entry.parentPath, entry.name)));
+  const named = [...formatPages.matchAll(/`(formats\/[^`]+)`/g)].map(([, name = '']) => name);
+  t.deepEqual(
+    named.filter((name) => !existsSync(join(fixtures, name))),
+    [],
+  );
+  const isNamed = (file: string): boolean =>
+    dirname(file) === 'formats'
+      ? named.includes(file)
+      : named.some((name) => name.startsWith(`${dirname(file)}/`) || name === dirname(file));
+  t.deepEqual(
+    files.filter((file) => !isNamed(file)),
+    [],
+  );
+});
+
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
+if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
+
+(hasOpenssl ? test : test.skip)(
+  'docs/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
+  (t) => {
+    const directory = directoryFor(t, 'taa-auditor-');
+    const golden = join(root, 'test/fixtures/v1');
+    copyFileSync(join(golden, 'statement.cms'), join(directory, 'audit.p7m'));
+    const anchor = encodePem('CERTIFICATE', readFileSync(join(golden, 'root.crt.der')));
+    writeFileSync(join(directory, 'roots.crt'), anchor);
+    const [block = ''] = runnableBlocks('auditor.md', 'run-with-openssl');
+    t.is(runInShell(block, directory).code, 0);
+    t.regex(runInShell(block.replace('2026-11-18', '2029-11-18'), directory).err, /certificate has expired/);
+  },
+);
+
+const TSA = `[tsa]
+default_tsa = service
+[service]
+serial = serial
+signer_digest = sha256
+default_policy = 1.2.3.4
+digests = sha512
+ess_cert_id_alg = sha256
+`;
+
+/** A time-stamping service of its own answers `2026.tsq`. */
+const ANSWER = `
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tsa.key -out tsa-roots.crt \\
+  -subj /CN=service -addext 'extendedKeyUsage=critical,timeStamping'
+openssl ts -reply -config tsa.cnf -queryfile 2026.tsq -signer tsa-roots.crt -inkey tsa.key -out 2026.tsr
+`;
+
+for (const document of ['auditor.md', 'auditor.ja.md']) {
+  (hasOpenssl ? test : test.skip)(
+    `docs/${document}: an archive that was time-stamped shows any change`,
+    (t) => {
+      const directory = directoryFor(t, 'taa-archive-');
+      const run = (script: string): ScriptResult => runInShell(script, directory);
+      const [, request = '', verify = ''] = runnableBlocks(document, 'run-with-openssl');
+      mkdirSync(join(directory, 'archive', 'copy'), { recursive: true });
+      writeFileSync(join(directory, 'archive', 'copy', 'a record'), 'as it was');
+      writeFileSync(join(directory, 'tsa.cnf'), TSA);
+      writeFileSync(join(directory, 'serial'), '01');
+      for (const script of [request, ANSWER, verify]) t.like(run(script), { code: 0 });
+      writeFileSync(join(directory, 'archive', 'copy', 'a record'), 'as it is');
+      t.regex(run(verify).err, /did NOT match/);
+      t.like(run(`${request}\n${verify}`), { code: 1 }, 'hashed anew, it is not what was time-stamped');
+    },
+  );
+}

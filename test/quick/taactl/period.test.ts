@@ -1,0 +1,42 @@
+import test from 'ava';
+import { utc } from '../../../cmd/taactl/cli/durations.js';
+import { periodOf, type PeriodFlags } from '../../../cmd/taactl/cli/period.js';
+import { csvOf } from '../../../src/base/csv.js';
+import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { parseUtc } from '../../../src/time/utc-label.js';
+
+const now = parseUtc('2026-12-22T16:30:00Z', builtinLeapTable) ?? undefined;
+
+const label = (given: PeriodFlags): string => {
+  const { from, to } = periodOf(given, now);
+  return [from, to].map((at) => (at === null ? '-' : utc(at).slice(0, 16))).join(' ');
+};
+
+for (const [since, until, expected] of [
+  ['2026-12', '2026-12', '2026-12-01T00:00 2027-01-01T00:00'],
+  ['Dec 2026', undefined, '2026-12-01T00:00 -'],
+  ['2026-12-22', '2026/12/22', '2026-12-22T00:00 2026-12-23T00:00'],
+  ['2026-12-22 JST', '2026-12-22+09:00', '2026-12-21T15:00 2026-12-22T15:00'],
+  ['2026-12-22 09:30 JST', '2026-12-22T01:00Z', '2026-12-22T00:30 2026-12-22T01:00'],
+  ['yesterday', 'yesterday', '2026-12-21T00:00 2026-12-22T00:00'],
+  // In Japan it is the 23rd already.
+  ['today JST', undefined, '2026-12-22T15:00 -'],
+  ['1h30m', undefined, '2026-12-22T15:00 -'],
+] as const) {
+  test(`--since ${since} --until ${until ?? '-'} is a period`, (t) => {
+    t.is(label({ since, until }), expected);
+  });
+}
+
+test('what is no period has a reason', (t) => {
+  t.throws(() => periodOf({ since: '2026-13' }, now), { message: /--since: .*month that does not exist/ });
+  t.throws(() => periodOf({ until: '11/12/2026' }, now), { message: /--until: .*could be two dates/ });
+  t.throws(() => periodOf({ since: '2026-12-23', until: '2026-12-22' }, now), {
+    message: /before it begins/,
+  });
+});
+
+test('text in a table for spreadsheets stays text', (t) => {
+  const line = ['=1+1', '+0.643', '-7', '@SUM(A1)', 'a "b", c', '東京'];
+  t.is(csvOf([line]), `\ufeff'=1+1,+0.643,-7,'@SUM(A1),"a ""b"", c",東京\r\n`);
+});

@@ -1,0 +1,250 @@
+/** Tables, lengths of time, exit codes, contexts: what every command shares. */
+
+import { linkSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { parse } from 'yaml';
+import { jsonOf } from '../../../cmd/taactl/cli/answers.js';
+import { happenedOf } from '../../../cmd/taactl/commands/audit/index.js';
+import { keepCheckpoint } from '../../../cmd/taactl/commands/audit/verify.js';
+import { formatNs, formatSpan, parseDuration, readable } from '../../../cmd/taactl/cli/durations.js';
+import { CliError, exitCodeOf, messageOf } from '../../../cmd/taactl/cli/outcome.js';
+import { printDocument, printStreamed, replaceFile } from '../../../cmd/taactl/cli/output/output.js';
+import { parseEndpoints, resolveFlags, type Surroundings } from '../../../cmd/taactl/cli/settings.js';
+import { renderFields, renderTable, widthOf } from '../../../cmd/taactl/cli/output/table.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { taactl } from '../../support/taactl/run.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+test('columns stay straight with wide characters, and a server cannot steer the terminal', (t) => {
+  const table = renderTable(
+    [
+      { title: 'site', value: ([site]: readonly [string, string]) => site },
+      { title: 'n', value: ([, n]: readonly [string, string]) => n, right: true },
+    ],
+    [
+      ['東京', '1'],
+      ['osaka', '22'],
+      ['a\u001b[31mb', '3'],
+    ],
+  );
+  t.is(table, 'SITE      N\n東京      1\nosaka    22\na\ufffd[31mb   3\n');
+  t.is(widthOf('が東ｱ'), 5);
+  t.is(widthOf('か\u3099'), 2, 'a combining mark takes no column');
+});
+
+test('the history of some months could not be shown: it has more rows than a call takes arguments', (t) => {
+  const rows = Array.from({ length: 200_000 }, (_, i) => String(i));
+  const table = renderTable([{ title: 'leaf', value: (row: string) => row, right: true }], rows);
+  t.true(table.endsWith('\n199999\n'));
+});
+
+test('a stolen node could steer the terminal with a remark below a table, a field name or an error', async (t) => {
+  let shown = '';
+  const sink = { write: (text: string) => (shown += text) };
+  printDocument(sink, 'table', null, () => 'NODE\nosaka: \u001b[2J\u0007\n');
+  t.is(shown, 'NODE\nosaka: \ufffd[2J\ufffd\n');
+  t.is(renderFields([['type\nverdict', 'x']]), 'type verdict  x\n');
+  const { err } = await taactl(['status', '--\u001b[2J']);
+  t.regex(err, /Unknown argument: \ufffd\[2J/);
+});
+
+test('in JSON and YAML a stolen node could still steer it, with the control characters that these do not escape', (t) => {
+  const value = { 'key\u009b': ['\u009b2J', 'two\nlines \u0085 \u007f', 'plain'] };
+  for (const format of ['json', 'yaml'] as const)
+    for (const show of [printDocument, printStreamed]) {
+      let shown = '';
+      show({ write: (text: string) => (shown += text) }, format, value, () => '');
+      t.notRegex(shown, /[\u007f-\u009f]/);
+      t.deepEqual(parse(shown), value, 'JSON is YAML');
+    }
+});
+
+test('lengths of time: exact, with a unit, or refused', (t) => {
+  const table: readonly (readonly [string, bigint])[] = [
+    ['500ms', 500_000_000n],
+    ['24h', 86_400_000_000_000n],
+    ['1.5s', 1_500_000_000n],
+    ['0ns', 0n],
+    ['0.5us', 500n],
+    ['2d', 172_800_000_000_000n],
+    ['3m', 180_000_000_000n],
+  ];
+  for (const [text, ns] of table)
+    t.is(parseDuration('--limit', text), ns as typeof ns & ReturnType<typeof parseDuration>);
+  for (const text of ['', '500', 'ms', '-1s', '+1s', '1,5s', '1e3ms', '0.5ns', '١s']) {
+    const error = t.throws(() => parseDuration('--limit', text), { instanceOf: CliError }, text);
+    t.is(error.exitCode, 2);
+    t.regex(error.message, /^--limit/);
+  }
+  t.is(formatNs(-1_234_500n, true), '-1.2345 ms');
+  t.is(formatNs(500_000_000n, true), '+500 ms');
+  t.is(formatNs(0n, true), '0 ns');
+  t.is(formatSpan(86_400_000_000_000n), '1 d');
+  t.is(readable('no answer from n1 for 691989800 ns, 12 ns'), 'no answer from n1 for 691.9898 ms, 12 ns');
+  t.is(readable('stepped by -1500000000 ns'), 'stepped by -1.5 s');
+});
+
+test('what a node answers keeps its texts; enum values read like the documents', (t) => {
+  t.deepEqual(
+    jsonOf({
+      role: 'RAFT_ROLE_PRE_CANDIDATE',
+      subscriber: 'RAFT_ROLE_LEADER',
+      root: Uint8Array.of(1, 255),
+      lastVerdict: 'VERDICT_UNSPECIFIED',
+    }),
+    { role: 'preCandidate', subscriber: 'RAFT_ROLE_LEADER', root: '01ff', lastVerdict: null },
+  );
+});
+
+test('a delayed record says in UTC when it happened, as far as a clock knew', (t) => {
+  const range = { earliest: '1795000010500000000', latest: '1795000012500000000' };
+  t.deepEqual(happenedOf({ type: 'clockAnomaly', delayed: true, happened: range }), [
+    ['happened', 'between 2026-11-18T11:06:13.500000000Z and 2026-11-18T11:06:15.500000000Z'],
+  ]);
+  const widest = { earliest: `-${1n << 62n}`, latest: String(1n << 62n) };
+  t.deepEqual(happenedOf({ delayed: true, happened: widest }), [['happened', 'not known when']]);
+  t.deepEqual(happenedOf({ type: 'clockAnomaly' }), []);
+});
+
+test('exit codes follow the reason', (t) => {
+  const table: readonly (readonly [unknown, number])[] = [
+    [new RpcError('UNREACHABLE'), 3],
+    [new RpcError('NO_QUORUM'), 3],
+    [new RpcError('ROLE_NOT_ALLOWED'), 5],
+    [new RpcError('CREDENTIAL_SUSPENDED'), 5],
+    [new RpcError('COMMAND_REFUSED', 'ROLE_NOT_ALLOWED: the role may not'), 5],
+    [new RpcError('COMMAND_REFUSED', 'DEVICE_UNKNOWN: no such device'), 1],
+    [new RpcError('NOT_FOUND'), 1],
+    [new Error('anything'), 1],
+    [Object.assign(new Error('no such file'), { code: 'ENOENT' }), 2],
+  ];
+  for (const [error, code] of table) t.true(exitCodeOf(error) === code, messageOf(error));
+});
+
+test('the checkpoint of before is whole until the new one is: a full disk must not take the proof', async (t) => {
+  const directory = directoryFor(t, 'taactl-kept-');
+  const [file, link] = [join(directory, 'kept.txt'), join(directory, 'link')];
+  symlinkSync('kept.txt', link);
+  for (const named of [file, link]) {
+    writeFileSync(file, 'old');
+    // The same bytes on the disk under another name: whoever writes into them is seen here.
+    const same = `${named}.same`;
+    linkSync(file, same);
+    const stderr = { write: () => true };
+    await keepCheckpoint(named, { checkpoint: Buffer.from('new'), verdict: 'intact' }, { stderr });
+    t.is(readFileSync(file, 'utf8'), 'new');
+    t.is(readFileSync(same, 'utf8'), 'old', named);
+  }
+  t.true(lstatSync(link).isSymbolicLink());
+});
+
+test('a device is written to, and never replaced by a file', async (t) => {
+  const directory = directoryFor(t, 'taactl-device-');
+  const device = join(directory, 'device');
+  symlinkSync('/dev/null', device);
+  await replaceFile(device, Buffer.from('a body'), 0o600);
+  t.true(lstatSync(device).isSymbolicLink());
+  // A link to a file that does not exist yet stays one, too.
+  const [link, file] = [join(directory, 'link'), join(directory, 'file')];
+  symlinkSync(file, link);
+  await replaceFile(link, Buffer.from('a body'), 0o600);
+  t.true(lstatSync(link).isSymbolicLink());
+  t.is(readFileSync(file, 'utf8'), 'a body');
+});
+
+test('endpoints name their node, once each', (t) => {
+  t.deepEqual(parseEndpoints('tokyo=192.0.2.1:7403, osaka=[2001:db8::1]:7403'), [
+    { node: 'tokyo', address: '192.0.2.1:7403' },
+    { node: 'osaka', address: '[2001:db8::1]:7403' },
+  ]);
+  for (const text of ['', 'tokyo', 'tokyo=host', 'tokyo=host:99999', '=host:1', 'a=h:1,a=h:2', 'a=h:1,']) {
+    t.throws(() => parseEndpoints(text), { instanceOf: CliError }, text);
+  }
+});
+
+test('flag before environment before context; paths of a context count from its file', (t) => {
+  const home = directoryFor(t, 'taactl-home-');
+  const directory = join(home, '.config', 'taactl');
+  mkdirSync(directory, { recursive: true });
+  const config = join(directory, 'config.yaml');
+  writeFileSync(
+    config,
+    'current-context: a\ncontexts:\n  - { name: a, endpoints: "n=h:1", ca: ca.crt, key: /k }\n  - { name: b, ca: /b.crt }\n',
+  );
+  const around = (environment: Record<string, string>): Surroundings => ({
+    stdout: { write: () => true },
+    stderr: { write: () => true },
+    environment: { HOME: home, ...environment },
+    interrupted: () => new AbortController().signal,
+  });
+  const none = { output: 'table' } as const;
+  t.like(resolveFlags(none, around({})), { endpoints: 'n=h:1', ca: join(directory, 'ca.crt'), key: '/k' });
+  t.like(resolveFlags({ ...none, ca: '/flag' }, around({ TAACTL_CA: '/environment' })), { ca: '/flag' });
+  t.like(resolveFlags(none, around({ TAACTL_CA: '/environment' })), { ca: '/environment', key: '/k' });
+  t.like(resolveFlags({ ...none, context: 'b' }, around({})), { ca: '/b.crt' });
+  t.like(resolveFlags(none, around({ TAACTL_CONTEXT: 'b' })), { ca: '/b.crt' });
+  const left = around({ TAACTL_CA: '/environment', TAACTL_GENESIS: '/environment' });
+  const named = resolveFlags({ ...none, context: 'b' }, left);
+  t.is(named.ca, '/b.crt', 'an order for the named context went to the cluster of the environment');
+  t.is(named.genesis, undefined);
+  writeFileSync(config, 'current-context: a\ncontexts: [{ name: a, key: /k, passphraseFile: /p }]\n');
+  t.like(resolveFlags(none, around({})), { key: '/k', passphraseFile: '/p' });
+  const other = resolveFlags(none, around({ TAACTL_KEY: '/laboratory' }));
+  t.is(other.passphraseFile, undefined, "the laboratory's key was refused, because it is not encrypted");
+  t.throws(() => resolveFlags({ ...none, context: 'c' }, around({})), { message: /no context "c"/ });
+  writeFileSync(config, 'current-context: a\ncontexts: [{ name: a, endpoint: x }]\n');
+  t.throws(() => resolveFlags(none, around({})), { message: /endpoint in a context; the keys are/ });
+  writeFileSync(config, 'contexts: [\n');
+  t.throws(() => resolveFlags(none, around({})), { message: /is not YAML/ });
+});
+
+test('a command line that cannot be understood: exit code 2 and what was meant', async (t) => {
+  const table: readonly (readonly [readonly string[], RegExp])[] = [
+    [[], /give a command/],
+    [['stauts'], /there is no command stauts; did you mean status\? taactl --help lists them/],
+    [['foo'], /there is no command foo;.* taactl --help lists them/],
+    [['frobnicate'], /there is no command frobnicate; taactl --help lists them/],
+    [['client'], /client register/],
+    [['client', 'shwo', 'x'], /there is no command client shwo x; did you mean show/],
+    [['status', '--bogus'], /Unknown argument: bogus/],
+    [['status', '--output', 'xml'], /output/],
+    [['client', 'show'], /an argument is missing; the same command with --help names it/],
+    [['client', 'stop', 'd-0'], /reason/],
+    [['client', 'show', ''], /the device id is empty/],
+    [['audit', 'get', 'first'], /LEAF is a whole number/],
+    [['client', 'suspend-key', 'd-0', 'all', '--reason', 'x'], /8 to 64 hexadecimal digits/],
+    [['client', 'suspend-key', 'd-0', '01234567'], /reason/],
+    [['policy'], /policy show/],
+    [['policy', 'change', '/dev/null', '--based-on', 'x'], /a version is a whole number/],
+    [['policy', 'change', '/dev/null'], /based-on/],
+  ];
+  for (const [args, says] of table) {
+    const { code, err, out } = await taactl(args);
+    t.is(code, 2, err);
+    t.regex(err, says);
+    t.is(out, '');
+  }
+  const help = await taactl(['client', 'register', '--help'], { LANG: 'ja_JP.UTF-8' });
+  t.is(help.code, 0);
+  t.regex(help.out, /--max-delay +longest acceptable round trip/);
+  t.is((await taactl(['--version'])).out, '0.0.0-test\n');
+});
+
+test('an option given twice was merged with itself, or passed over: a policy without its limit was ordered', async (t) => {
+  const limits = ['--limit', '250ms', '--limit', '500ms'];
+  const table: readonly (readonly [readonly string[], string])[] = [
+    [['client', 'set-policy', 'd-0', ...limits], 'limit'],
+    [['ca', 'init', '--lab', '--out', '/nonexistent/ca', '--name', 'r', '--name', 's'], 'name'],
+    [['status', '-o', 'json', '-o', 'yaml'], 'output'],
+    [['audit', 'tail', '-n', '3', '--lines', '4'], 'lines'],
+    [['audit', 'verify', '--save-checkpoint', 'a', '--save-checkpoint', 'b'], 'save-checkpoint'],
+  ];
+  for (const [args, name] of table) {
+    const { code, err } = await taactl(args);
+    t.is(code, 2, err);
+    t.is(err, `taactl: --${name} is given more than once; give it once\n`);
+  }
+  const lists = await taactl(['audit', 'verify', '--checkpoint', 'none', '--checkpoint', 'nor-this']);
+  t.regex(lists.err, /genesis/, 'what is a list may come in parts');
+});

@@ -1,0 +1,86 @@
+/** The program as a process: what a shell, a pipe and an impatient operator get to see. */
+
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, openSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test from 'ava';
+import { encodePem } from '../../../src/pki/pem.js';
+import { testCluster } from '../../support/pki/material.js';
+import { copiedDirectory } from '../../support/taactl/copied-directory.js';
+import { isOneSentence } from '../../support/taactl/run.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const program = join(import.meta.dirname, '../../../cmd/taactl.js');
+
+const hasFull = existsSync('/dev/full');
+(hasFull ? test : test.skip)(
+  `a script that keeps the output on a full disk is told so${hasFull ? '' : ' (this system has no /dev/full)'}`,
+  (t) => {
+    const full = openSync('/dev/full', 'w');
+    const ran = spawnSync(process.execPath, [program, '--help'], {
+      stdio: ['ignore', full, 'pipe'],
+      encoding: 'utf8',
+    });
+    t.is(ran.status, 1);
+    t.true(isOneSentence(ran.stderr), ran.stderr);
+    t.regex(ran.stderr, /could not be written: ENOSPC/);
+  },
+);
+
+(hasFull ? test : test.skip)(
+  `a full disk left the private copy of a ledger behind${hasFull ? '' : ' (this system has no /dev/full)'}`,
+  async (t) => {
+    const scratch = directoryFor(t, 'taactl-scratch-');
+    const { path } = await copiedDirectory({ hasImage: true });
+    const ran = spawnSync(process.execPath, [program, 'audit', 'tail', '--data-dir', path], {
+      stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
+      encoding: 'utf8',
+      env: { ...process.env, TMPDIR: scratch },
+    });
+    t.is(ran.status, 1);
+    t.regex(ran.stderr, /could not be written: ENOSPC/);
+    t.deepEqual(readdirSync(scratch), []);
+  },
+);
+
+test('a temporary directory that cannot be used is told with the remedy', async (t) => {
+  const { path } = await copiedDirectory();
+  const ran = spawnSync(process.execPath, [program, 'audit', 'tail', '--data-dir', path], {
+    encoding: 'utf8',
+    env: { ...process.env, TMPDIR: '/nonexistent' },
+  });
+  t.is(ran.status, 2);
+  t.true(isOneSentence(ran.stderr), ran.stderr);
+  t.regex(ran.stderr, /no private directory can be made in \/nonexistent: .*TMPDIR=DIRECTORY/);
+});
+
+test('a reader that has seen enough (head) is no failure', async (t) => {
+  const child = spawn(process.execPath, [program, '--help'], { stdio: ['ignore', 'pipe', 'pipe'] });
+  child.stdout.destroy();
+  let said = '';
+  child.stderr.on('data', (text) => (said += String(text)));
+  t.deepEqual(await once(child, 'close'), [0, null]);
+  t.is(said, '');
+});
+
+test('Ctrl-C ends a command that waits for a node, the first time', async (t) => {
+  const directory = directoryFor(t, 'taactl-process-');
+  const { chain, key, trustAnchors } = testCluster().material('admin', 'alice');
+  const files = { ca: trustAnchors, cert: chain };
+  for (const [name, certificates] of Object.entries(files))
+    writeFileSync(join(directory, name), certificates.map((der) => encodePem('CERTIFICATE', der)).join(''));
+  writeFileSync(join(directory, 'key'), key, { mode: 0o600 });
+  const silent = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1');
+  t.teardown(() => silent.close());
+  await once(silent, 'listening');
+  const { port } = silent.address() as AddressInfo;
+  const flags = ['ca', 'cert', 'key'].flatMap((name) => [`--${name}`, join(directory, name)]);
+  const endpoints = ['--endpoints', `n1=127.0.0.1:${port}`];
+  const child = spawn(process.execPath, [program, 'status', ...endpoints, ...flags], { stdio: 'ignore' });
+  await once(silent, 'connection');
+  child.kill('SIGINT');
+  t.deepEqual(await once(child, 'close'), [null, 'SIGINT']);
+});

@@ -1,0 +1,83 @@
+/** Tables within a width, and numbers beside the exact strings of JSON. */
+
+import test from 'ava';
+import { withPlainNumbers } from '../../../cmd/taactl/cli/output/plain-numbers.js';
+import { renderTable, widthOf, withinColumns, type Column } from '../../../cmd/taactl/cli/output/table.js';
+import { taactl } from '../../support/taactl/run.js';
+
+type Row = readonly string[];
+const column = (i: number, more: Partial<Column<Row>> = {}): Column<Row> => ({
+  title: `c${i}`,
+  value: (row) => row[i] ?? '',
+  ...more,
+});
+const within = (width: number, columns: readonly Column<Row>[], ...rows: readonly Row[]): readonly string[] =>
+  withinColumns(width, () => renderTable(columns, rows))
+    .trimEnd()
+    .split('\n');
+
+test('details go first, from the right, and the table says which', (t) => {
+  const columns = [column(0), column(1, { detail: true }), column(2, { detail: true }), column(3)];
+  const row = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(10));
+  t.is(within(46, columns, row).length, 2);
+  t.deepEqual(within(45, columns, row).slice(1), ['aaaaaaaaaa  bbbbbbbbbb  dddddddddd', '(-o wide: c2)']);
+});
+
+test('a long text goes on below itself, and nothing of it is lost', (t) => {
+  for (const text of [
+    '時刻認証業務の運用規程'.repeat(12),
+    'the link is down '.repeat(20),
+    'か\u3099🕐'.repeat(70),
+  ]) {
+    const lines = within(60, [column(0), column(1)], ['tokyo', text]).slice(1);
+    t.true(lines.length > 1 && lines.every((line) => widthOf(line) <= 60), lines.join('\n'));
+    t.is(
+      lines.map((line) => line.slice('tokyo  '.length).replaceAll(' ', '')).join(''),
+      text.replaceAll(' ', ''),
+    );
+  }
+});
+
+test('times stay whole: another column is left out instead', (t) => {
+  const time = '2026-12-31T23:59:60.123456789Z';
+  const lines = within(
+    100,
+    [0, 1, 2, 3].map((i) => column(i)),
+    [time, time, time, 'x'.repeat(20)],
+  );
+  t.deepEqual(lines.slice(1), [`${time}  ${time}  ${'x'.repeat(20)}`, '(-o wide: c2)']);
+});
+
+test('a short form and a cut keep a row on one line', (t) => {
+  const columns = [column(0, { short: () => 'tsa-1' }), column(1, { cut: true })];
+  t.deepEqual(within(40, columns, ['taa://taa.example/client/tsa-1', '時'.repeat(40)]).slice(1), [
+    `tsa-1  ${'時'.repeat(16)}…`,
+    '(-o wide: whole lines)',
+  ]);
+});
+
+test('a command keeps to 100 columns, unless it is asked for more', async (t) => {
+  const widest = async (columns: string, ...flags: readonly string[]): Promise<number> => {
+    const { out } = await taactl(['register', 'kinds', ...flags], { TAACTL_COLUMNS: columns });
+    return Math.max(...out.split('\n').map(widthOf));
+  };
+  t.true((await widest('')) <= 100);
+  t.true((await widest('70')) <= 70);
+  t.true((await widest('', '-o', 'wide')) > 100);
+});
+
+test('plain numbers stand beside the exact strings, and what people wrote stays text', (t) => {
+  const given = {
+    subscriber: '123',
+    version: '0.1.0',
+    nodes: [{ term: '4', lowNs: '-1500000', ageNs: null }],
+  };
+  t.deepEqual(withPlainNumbers(given), {
+    ...given,
+    nodes: [
+      { term: '4', termNumber: 4, lowNs: '-1500000', lowSeconds: -0.0015, ageNs: null, ageSeconds: null },
+    ],
+  });
+  const taken = { limitNs: '5', limitSeconds: 'as released' };
+  t.deepEqual(withPlainNumbers(taken), taken);
+});

@@ -1,0 +1,44 @@
+/** What `taactl` says when its first endpoint is not the node that knows. */
+
+import test from 'ava';
+import { genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
+import { twoNodes } from '../../support/taactl/two-nodes.js';
+
+test('a log could not be verified while the first node was still fetching old records, which the others have', async (t) => {
+  const { first, ask, file } = await twoNodes(t);
+  const status = { ...first.doors.admin.status(), impairments: ['CATCHING_UP'] };
+  first.doors.admin.status = () => status;
+  const { genesis, admin } = genesisFixture();
+  const trusted = file('genesis', signGenesis(genesis, admin));
+  const verified = await ask('audit', 'verify', '--genesis', trusted, '-o', 'json');
+  t.like(verified.json(), { downloadedFrom: 'n2', comparedWith: ['n1'] });
+});
+
+test('the first node was believed even if it was cut off, and knew nothing of what the others had on record', async (t) => {
+  const { first, second, ask } = await twoNodes(t);
+  second.append(Uint8Array.of(4));
+  const { admin } = first.doors;
+  const policy = { ...admin.policy(), version: 2 };
+  admin.policy = () => policy;
+  admin.clients = () => [];
+  const someone = {
+    name: 'yamada',
+    role: 'admin',
+    spki: Uint8Array.of(1),
+    suspended: true,
+    formerKeys: [],
+  } as const;
+  second.doors.admin.people = () => [someone];
+  first.doors.log.entries = () => Promise.reject(new Error('it was asked'));
+  for (const [command, says] of [
+    [['policy', 'show'], /^version +3$/m],
+    [['person', 'list'], /^yamada +admin +yes/m],
+    [['client', 'list'], /^d-1 /m],
+    [['client', 'show', 'd-1'], /^device +d-1$/m],
+    [['clock', 'history'], /^LEAF/],
+  ] as const) {
+    const ran = await ask(...command);
+    t.is(ran.code, 0, ran.err);
+    t.regex(ran.out, says);
+  }
+});

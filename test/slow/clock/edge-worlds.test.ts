@@ -1,0 +1,16 @@
+/** Worlds in which much goes wrong at once: the short form of what `npm run clock-worlds` does for as long as one likes. */
+
+import test from 'ava';
+import { breaches, mixedWorld, nothingMixed, troubles } from '../../support/clock/edge-worlds-mixed.js';
+
+test('through lies, wrong flags, new routes, queues, silence, forgeries and garbage the truth stays inside; what breaks an assumption is noticed', (t) => {
+  const outcome = nothingMixed();
+  for (let seed = 1; seed <= 60; seed++) mixedWorld(seed, outcome);
+  t.is(outcome.first, null);
+  t.is(outcome.outside + outcome.backward, 0);
+  t.true(outcome.checks > 25_000 && outcome.served > 0.9 * outcome.checks, JSON.stringify(outcome));
+  // None of it is a reason to stop, but for a new route that looks like another reference.
+  t.true(outcome.alarms <= 3, `${outcome.alarms} needless stops`);
+  for (const trouble of troubles) t.true(outcome.troubles[trouble] > 10, trouble);
+  for (const breach of breaches) t.true(outcome.noticed[breach] > 2, breach);
+});

@@ -1,0 +1,217 @@
+/** What is done to a clock from outside: its process is killed or stopped, its worker blocked, its machine paused. */
+
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { openSync, readFileSync, writeFileSync, writeSync, closeSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import test from 'ava';
+import type { ExecutionContext } from 'ava';
+import { startClock } from '../../../src/clock/index.js';
+import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
+import { startReferenceServer } from '../../../src/lab/reference-server.js';
+import { alteredBuild } from '../../support/cluster/altered-build.js';
+import { fixture } from '../../support/verify/fixtures.js';
+import { processorWait } from '../../support/clock/processor-wait.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { until } from '../../support/clock/waiting.js';
+
+const MS = 1_000_000n;
+
+async function referencePort(t: ExecutionContext): Promise<number> {
+  const reference = await startReferenceServer();
+  t.teardown(() => reference.stop());
+  return reference.port;
+}
+
+type Line = Readonly<Record<string, string>>;
+
+class ClockProcess {
+  readonly exited: Promise<void>;
+  readonly #child: ChildProcess;
+  /** It writes into a file, which takes everything at once and keeps it after a kill. */
+  readonly #output: string;
+
+  constructor(t: ExecutionContext, port: number, ...memoryPath: readonly string[]) {
+    const program = fileURLToPath(new URL('../../support/clock/clock-process.js', import.meta.url));
+    this.#output = join(directoryFor(t), 'output');
+    const output = openSync(this.#output, 'w');
+    this.#child = spawn(process.execPath, [program, String(port), ...memoryPath], {
+      stdio: ['pipe', output, 'inherit'],
+    });
+    closeSync(output);
+    this.exited = new Promise((resolve) => this.#child.once('exit', () => resolve()));
+    t.teardown(() => this.#child.kill('SIGKILL'));
+  }
+
+  get lines(): readonly Line[] {
+    const whole = readFileSync(this.#output, 'utf8').split('\n').slice(0, -1);
+    return whole.map((line) => JSON.parse(line) as Line);
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  /** Lines that say this. */
+  saying(key: string): readonly Line[] {
+    return this.lines.filter((line) => key in line);
+  }
+}
+
+test('a clock that is killed has served nothing above the mark that it wrote, and its successor serves nothing below it', async (t) => {
+  const memoryPath = join(directoryFor(t), 'memory');
+  const port = await referencePort(t);
+  const first = new ClockProcess(t, port, memoryPath);
+  // Well past the writes that its start makes.
+  await until('it has served for three seconds', () => {
+    const served = first.saying('served');
+    return BigInt(served.at(-1)?.['served'] ?? 0) - BigInt(served[0]?.['served'] ?? 0) > 3000n * MS;
+  });
+  first.signal('SIGKILL');
+  await first.exited;
+  const last = BigInt(first.saying('served').at(-1)?.['served'] ?? 0);
+  const mark = BigInt(/"highWaterTai":"(\d+)"/.exec(readFileSync(memoryPath, 'utf8'))?.[1] ?? 0);
+  t.true(mark >= last, `${((last - mark) / MS).toString()} ms above the mark were served`);
+  t.true(mark - last <= 2000n * MS, 'no further ahead than the lease');
+
+  const second = new ClockProcess(t, port, memoryPath);
+  await until('the successor serves', () => second.saying('served').length > 0);
+  t.true(BigInt(second.saying('served')[0]?.['served'] ?? 0) >= mark);
+  t.false(
+    second.saying('anomaly').some((line) => line['anomaly'] === 'highWaterAhead'),
+    'a lease is no poisoned mark',
+  );
+});
+
+test('a process that stood still says so at once when it goes on, before its clock is synchronised again', async (t) => {
+  const clock = new ClockProcess(t, await referencePort(t));
+  await until('synchronised', () => clock.saying('served').length > 0);
+  clock.signal('SIGSTOP');
+  await sleep(2_000);
+  const waited = processorWait(clock.pid);
+  const resumed = process.hrtime.bigint();
+  clock.signal('SIGCONT');
+  const paused = (): Line | undefined => clock.lines.find((line) => line['anomaly'] === 'processPaused');
+  await until('both sides', () => paused() !== undefined && clock.saying('resumed').length > 0);
+  const [back] = clock.saying('resumed');
+  const noticed = BigInt(paused()?.['mono'] ?? 0);
+  const after = noticed - resumed;
+  t.log(
+    `noticed after ${(Number(after) / 1e6).toFixed(1)} ms, synchronised ${(Number(BigInt(back?.['serving'] ?? 0) - noticed) / 1e6).toFixed(1)} ms later`,
+  );
+  t.true(after > 0n && after <= 100n * MS + waited(), `${after.toString()} ns`);
+  t.true(BigInt(back?.['serving'] ?? 0) >= noticed, 'no reading was synchronised before');
+});
+
+async function laboratory(
+  t: ExecutionContext,
+  start: typeof startClock,
+  options: Partial<ClockOptions> = {},
+): Promise<{ clock: ClockService; events: ClockEvent[] }> {
+  const clock = await start({
+    sources: [{ name: 'lab', host: '127.0.0.1', port: await referencePort(t), role: 'reference' }],
+    profile: 'lab',
+    ...options,
+  });
+  t.teardown(() => clock.stop());
+  const events: ClockEvent[] = [];
+  clock.on((event) => events.push(event));
+  await until('synchronised', () => clock.reading().state === 'synchronised');
+  return { clock, events };
+}
+
+test('a hypervisor that paused the machine disrupts the clock before anything more is served', async (t) => {
+  const page = join(directoryFor(t), 'vmclock0');
+  const head = new Uint8Array(readFileSync(fixture('formats/clock/vmclock')));
+  writeFileSync(page, head);
+  const { clock, events } = await laboratory(t, startClock, { vmClockPath: page });
+  const { epoch } = clock.reading();
+  await sleep(300);
+  t.is(clock.reading().epoch, epoch, 'a marker that stays says nothing');
+
+  // The same page, as a device is: not a new file in its place.
+  const device = openSync(page, 'r+');
+  writeSync(device, new Uint8Array([(head[0x10] ?? 0) + 1]), 0, 1, 0x10);
+  closeSync(device);
+  await until('a new epoch', () => clock.reading().epoch === epoch + 1);
+  const disruption = (): ClockEvent | undefined =>
+    events.find((e) => e.kind === 'transition' && e.to === 'disrupted');
+  await until('its event', () => disruption() !== undefined);
+  t.like(disruption(), { reason: 'machineDisrupted', from: 'synchronised' });
+  await until('synchronised again, by fresh samples', () => clock.reading().state === 'synchronised');
+  t.is(clock.reading().epoch, epoch + 1);
+});
+
+test('a kernel that measures time by another counter has another oscillator: the clock begins anew, and its memory belongs to that', async (t) => {
+  const where = directoryFor(t);
+  const [clocksourcePath, memoryPath] = [join(where, 'current_clocksource'), join(where, 'memory')];
+  writeFileSync(clocksourcePath, 'tsc\n');
+  const { clock, events } = await laboratory(t, startClock, { clocksourcePath, memoryPath });
+  const { epoch } = clock.reading();
+  writeFileSync(clocksourcePath, 'hpet\n');
+  await until('a new epoch', () => clock.reading().epoch === epoch + 1);
+  await until('its event', () => events.some((e) => e.kind === 'transition' && /by hpet now/.test(e.detail)));
+  await until('synchronised again', () => clock.reading().state === 'synchronised');
+  await clock.stop();
+  t.regex(readFileSync(memoryPath, 'utf8'), /"clocksource":"hpet"/);
+});
+
+test('a host that slept for a thirtieth of a second has slept: the time that is served would be behind by that', async (t) => {
+  // Three seconds after it was first looked at the boot clock of this build runs ahead.
+  const build = alteredBuild(
+    [
+      {
+        file: 'src/clock/monotonic.js',
+        find: 'uptime() * 100',
+        replace:
+          '(uptime() + (performance.now() - (globalThis.began ??= performance.now()) > 3_000 ? 0.033 : 0)) * 100',
+      },
+    ],
+    ['src'],
+  );
+  t.teardown(() => build.remove());
+  const door = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
+  const { startClock: startAltered } = (await import(door)) as { startClock: typeof startClock };
+  const { events } = await laboratory(t, startAltered);
+  await until('it is noticed', () => events.some((e) => e.kind === 'transition' && e.reason === 'suspended'));
+  t.is(events.filter((e) => e.kind === 'transition' && e.to === 'disrupted').length, 1);
+});
+
+test('the clock’s own worker is blocked: the service says so within a second, and time is in holdover at best', async (t) => {
+  // Asked for so many rounds, this build's worker does nothing at all for two seconds.
+  const build = alteredBuild(
+    [
+      {
+        file: 'src/clock/worker.js',
+        find: "case 'input':",
+        replace: `case 'input':
+                if (message.input.rounds === 77) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);`,
+      },
+    ],
+    ['src'],
+  );
+  t.teardown(() => build.remove());
+  const door = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
+  const { startClock: startAltered } = (await import(door)) as { startClock: typeof startClock };
+  const { clock, events } = await laboratory(t, startAltered);
+  const waited = processorWait(process.pid);
+  const blocked = process.hrtime.bigint();
+  clock.requestPeerRounds(77);
+  const stall = (): ClockEvent | undefined =>
+    events.find((e) => e.kind === 'anomaly' && e.code === 'workerStalled');
+  await until('the stall', () => stall() !== undefined);
+  t.is(clock.reading().state, 'holdover');
+  const after = (stall()?.mono ?? 0n) - blocked;
+  t.log(`seen after ${(Number(after) / 1e6).toFixed(0)} ms`);
+  t.true(after <= 1000n * MS + waited(), `${after.toString()} ns`);
+  await until('it goes on', () => clock.reading().state === 'synchronised');
+  await until('and says that it stood still', () =>
+    events.some((e) => e.kind === 'anomaly' && e.code === 'processPaused'),
+  );
+});

@@ -1,0 +1,277 @@
+/** A real browser at the consoles of a running laboratory: every page, three people, every lever. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { PassThrough } from 'node:stream';
+import test, { type ExecutionContext } from 'ava';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { LabTerminal } from '../../../cmd/taad/lab-terminal.js';
+import { consolePages } from '../../../cmd/taactl/commands/console/pages.js';
+import type { RunningConsole } from '../../../src/console/server.js';
+import type { Holder } from '../../../src/lab/cluster-files.js';
+import { startLabConsole } from '../../../src/lab/lab-console.js';
+import { Laboratory } from '../../../src/lab/laboratory.js';
+import { heldClocks } from '../../../src/lab/sight.js';
+import { barriersOf, startBrowser } from '../../support/browser.js';
+import type { Ran } from '../../support/taactl/run.js';
+import { commandLine, connection } from '../../support/cluster/command-line.js';
+import { until } from '../../support/cluster/until.js';
+
+const PATIENCE_MS = 400_000;
+const DESKTOP = { viewport: { width: 1280, height: 800 }, locale: 'en-GB' };
+const PHONE = { viewport: { width: 360, height: 740 }, locale: 'ja-JP', colorScheme: 'dark' } as const;
+const HOSTILE = '<img src=x> "&amp;" \u202eelpmaxe\u200f';
+const SHOWN = HOSTILE.replace('\u202e', '');
+
+const directory = mkdtempSync(join(tmpdir(), 'taa-walk-'));
+const keyboard = new PassThrough();
+let screen = '';
+const terminal = new LabTerminal(keyboard, { write: (text) => (screen += text) });
+/** Errors of scripts, and whatever a browser refused or could not load. */
+const complaints: string[] = [];
+let lab: Laboratory;
+let running: RunningConsole;
+let browser: Browser;
+let admin: Page;
+let drill: Promise<Ran>;
+
+test.before(async () => {
+  lab = await Laboratory.prepare(directory, terminal.print);
+  running = await startLabConsole(lab, consolePages(lab.cluster.files.genesisFile), terminal);
+  [browser] = await Promise.all([startBrowser(), lab.startNodes()]);
+  await lab.startTsas();
+  admin = await visit(running.address);
+  // Most of it is waiting for midnight, which is done beside the walk.
+  drill = commandLine(lab.cluster)('drill', 'leap-second', '-o', 'json');
+});
+
+test.after.always(async () => {
+  await (browser as Browser | undefined)?.close();
+  await (running as RunningConsole | undefined)?.close();
+  terminal.close();
+  await (drill as Promise<Ran> | undefined);
+  await (lab as Laboratory | undefined)?.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function visit(address: string, device: BrowserContextOptions = DESKTOP): Promise<Page> {
+  const page = await browser.newPage(device);
+  page.setDefaultTimeout(PATIENCE_MS);
+  page.on('pageerror', ({ message }) => complaints.push(message));
+  page.on('console', (line) => complaints.push(line.text()));
+  await page.goto(address);
+  await page.locator('nav a').first().waitFor();
+  return page;
+}
+
+const sees = (page: Page, words: string | RegExp): Promise<void> =>
+  page.locator('main').getByText(words).first().waitFor();
+
+const follow = (page: Page, name: string): Promise<void> =>
+  page.locator('main').getByRole('link', { name, exact: true }).first().click();
+
+async function open(page: Page, id: string): Promise<void> {
+  await page.locator(`nav a[href="#/${id}"]`).click();
+  await page
+    .locator(`body:has([aria-current][href="#/${id}"]):has(#trouble:empty) main[aria-busy=false]`)
+    .waitFor();
+}
+
+const menuOf = (page: Page): Promise<readonly string[]> =>
+  page.evaluate('[...document.querySelectorAll("nav a")].map(({ hash }) => hash.slice(2))');
+
+/** Also as wide as its screen and no wider, and without an element that a name has made. */
+async function isUsable(t: ExecutionContext, page: Page): Promise<void> {
+  const isTooWide = await page.evaluate('document.documentElement.scrollWidth > innerWidth');
+  const found = [await barriersOf(page), isTooWide, await page.locator('img').count(), complaints.splice(0)];
+  t.deepEqual(found, [[], false, 0, []], page.url());
+}
+
+async function succeeds(t: ExecutionContext, ...args: string[]): Promise<void> {
+  const { code, err } = await commandLine(lab.cluster)(...args);
+  t.is(code, 0, err);
+}
+
+/** `taactl console` as a process of that person, and a tab with it. */
+async function consoleOf(t: ExecutionContext, holder: Holder) {
+  const program = join(import.meta.dirname, '../../../cmd/taactl.js');
+  const args = [program, 'console', '--no-open', ...connection(holder, lab.cluster.ports)];
+  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'ignore'] });
+  t.teardown(() => child.kill());
+  const [address] = (await once(createInterface(child.stdout), 'line')) as [string];
+  const page = await visit(address);
+  t.teardown(() => page.close());
+  return { child, address, page };
+}
+
+/** What the console answers a script in its tab that does not go through the buttons. */
+const asked = (page: Page, address: string, route: string, fields: object): Promise<object> =>
+  page.evaluate(`fetch('/api/${route}', {
+    method: 'POST',
+    headers: { 'x-console-token': '${address.split('token=')[1] ?? ''}' },
+    body: ${JSON.stringify(JSON.stringify(fields))},
+  }).then((response) => response.json())`);
+
+async function order(action: string): Promise<void> {
+  await admin.getByRole('button', { name: action }).click();
+  await admin.locator('dialog input').fill(HOSTILE);
+  screen = '';
+  await admin.locator('dialog button[type=submit]').click();
+  const question = /type (\d{4}) and Enter/;
+  await until('the question in the terminal', () => question.test(screen));
+  keyboard.write(`${question.exec(screen)?.[1] ?? ''}\n`);
+  await admin.getByText('The order is in force').waitFor();
+  await admin.keyboard.press('Escape');
+}
+
+test.serial('an administrator stops a TSA, and what people wrote stays text', async (t) => {
+  await open(admin, 'tsas');
+  await follow(admin, 'tsa-wrong');
+  await order('Order to stop');
+  await sees(admin, `Stopped: ${SHOWN}`);
+  await isUsable(t, admin);
+  await order('Release');
+  await follow(admin, 'Its records in the log');
+  await admin.getByLabel('Type').selectOption('stopOrder');
+  await admin.getByRole('button', { name: 'Find' }).click();
+  await admin
+    .locator('tr', { hasText: SHOWN })
+    .filter({ hasText: /stop/i })
+    .getByRole('link')
+    .first()
+    .click();
+  await sees(admin, 'Verified in this browser');
+  await sees(admin, SHOWN);
+  await isUsable(t, admin);
+});
+
+test.serial('every page says what it is for, at a desk in English and on a phone in Japanese', async (t) => {
+  await succeeds(t, 'register', 'open', 'incident', '--title', HOSTILE);
+  await succeeds(t, 'subscriber', 'set', 'subscriber-of-tsa-wrong', '--name', HOSTILE);
+  const expected: Readonly<Record<string, readonly (string | RegExp)[]>> = {
+    lab: ['Certificates are being issued', /measured: \+\d{3} ms/],
+    overview: ['The service runs', 'One TSA failed the audit', /incidents? (is|are) open/],
+    clocks: ['laboratory reference', 'fukuoka', 'osaka', 'tokyo'],
+    tsas: ['tsa-honest', 'tsa-wrong'],
+    register: [SHOWN, 'Red is expected in a laboratory', 'What is not green, and its remedy'],
+    reports: ['Notices of the last 30 days'],
+    log: ['issued the certificate for audit'],
+  };
+  t.deepEqual(await menuOf(admin), Object.keys(expected));
+  const phone = await visit(running.address, PHONE);
+  t.teardown(() => phone.close());
+  for (const [id, all] of Object.entries(expected)) {
+    await Promise.all([open(admin, id), open(phone, id)]);
+    for (const words of all) await sees(admin, words);
+    t.regex(await phone.locator('main').innerText(), /\p{Script=Hiragana}/u, id);
+    await isUsable(t, admin);
+    await isUsable(t, phone);
+  }
+});
+
+test.serial('an auditor reads everything, orders nothing, and leaves nothing open', async (t) => {
+  const holder = lab.cluster.files.enrol('auditor', 'examiner');
+  await succeeds(t, 'person', 'register', holder.files.certificate);
+  const { child, address, page } = await consoleOf(t, holder);
+  const menu = await menuOf(page);
+  t.deepEqual(['lab', ...menu], await menuOf(admin));
+  for (const id of menu) await open(page, id);
+  await open(page, 'tsas');
+  await follow(page, 'tsa-honest');
+  await sees(page, 'Audited every');
+  t.is(await page.getByRole('button', { name: 'Order to stop' }).count(), 0);
+  const [, device] = /device=([\w-]+)/.exec(page.url()) ?? [];
+  t.like(await asked(page, address, 'tsas/stop', { device, reason: 'no' }), { failure: { kind: 'denied' } });
+  t.like(await asked(page, address, 'lab/pull', { lever: 'stop-node' }), { failure: { code: 'NOT_FOUND' } });
+
+  child.kill('SIGINT');
+  t.deepEqual(await once(child, 'exit'), [0, null]);
+  await sees(page, 'The console is closed');
+  await t.throwsAsync(fetch(address));
+  t.deepEqual(await page.context().cookies(), []);
+  await page.close();
+  // Of the questions that found no console.
+  complaints.length = 0;
+});
+
+test.serial('a subscriber sees its own TSA, the evidence of its failure, and no other', async (t) => {
+  const holder = lab.cluster.files.enrol('subscriber', 'owner');
+  await succeeds(
+    t,
+    'person',
+    'register',
+    holder.files.certificate,
+    '--subscriber',
+    'subscriber-of-tsa-wrong',
+  );
+  const { address, page } = await consoleOf(t, holder);
+  const { device } = await lab.cluster.register('tsa-honest');
+  t.deepEqual(await menuOf(page), ['overview', 'clocks', 'tsas', 'reports', 'log']);
+  for (const id of await menuOf(page)) {
+    await open(page, id);
+    t.notRegex(await page.content(), new RegExp(`tsa-honest|${device}`), id);
+  }
+  const own = await lab.cluster.register('tsa-wrong');
+  t.like(await asked(page, address, 'tsas/device', { device: own.device }), {
+    answer: { name: 'tsa-wrong' },
+  });
+  t.like(await asked(page, address, 'tsas/device', { device }), { answer: undefined });
+  await open(page, 'tsas');
+  await follow(page, 'tsa-wrong');
+  await page.locator('tr', { hasText: 'Failed' }).getByText('Evidence').first().click();
+  await sees(page, 'Was the clock vouched for?');
+  await sees(page, 'No: audit');
+  await isUsable(t, page);
+});
+
+test.serial('the drill takes a laboratory of its own through 23:59:60, and closes its entry', async (t) => {
+  const { code, err, json } = await drill;
+  t.is(code, 0, err);
+  t.like(json(), { kind: 'drill-leap-second', closed: true });
+  t.regex(err, /Tokyo, Osaka and Fukuoka inserted 23:59:60[^]*passed none[^]*log is intact/);
+});
+
+/** @returns what came of it */
+async function pull(name: string): Promise<string> {
+  const stories = admin.locator('.lab-story');
+  const earlier = await stories.count();
+  // The button may be half a second behind what hinders it.
+  await until(name, async () => {
+    const [answer] = await Promise.all([
+      admin.waitForResponse('**/api/lab/pull'),
+      admin.getByRole('button', { name }).click(),
+    ]);
+    return (await answer.text()).includes('"hindrance":null');
+  });
+  await stories.nth(earlier).waitFor();
+  return admin.locator('[aria-live] > .lab-story:not(.quiet)').innerText();
+}
+
+test.serial('each lever does what it says, and the page tells what came of it', async (t) => {
+  await open(admin, 'lab');
+  t.regex(await pull('clock right'), /within the limit: it got a certificate/);
+  t.regex(await pull('Set it wrong again'), /\+\d{3} ms, beyond the limit: it gets no certificate/);
+  t.regex(
+    await pull('Stop Tokyo'),
+    /^The certificates go on[^]*together: Osaka and Fukuoka[^]*issued certificate/,
+  );
+  t.regex(await pull('Cut Osaka–Fukuoka'), /^The certificates stop[^]*one alone may not certify/);
+  await sees(admin, 'Nothing is certified, and rightly so');
+  await isUsable(t, admin);
+  t.regex(await pull('Start Tokyo again'), /caught up[^]*tsa-honest may issue again/);
+  t.regex(await pull('Mend the line'), /hear each other again[^]*issued certificate/);
+  // The third jump within an hour holds a clock; on a busy machine a dispute may do so sooner.
+  t.regex(await pull('Move the reference by 200 ms'), /noticed[^]*(believe a wrong time|wait for a person)/);
+  while (heldClocks(await lab.sight()).length === 0)
+    t.regex(await pull('Move the reference'), /noticed that it contradicts their own oscillators/);
+  t.regex(await pull('Release the clocks'), /serve time again[^]*issued certificate/);
+  t.regex(
+    await pull('Insert a leap second'),
+    /Tokyo, Osaka and Fukuoka inserted 23:59:60[^]*All certificates verify/,
+  );
+  t.regex(screen, /^Tokyo was killed without warning\./m);
+});

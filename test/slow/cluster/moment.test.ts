@@ -1,0 +1,117 @@
+/** From a registered time-stamping unit to the answer for a court: a real cluster, a real token, OpenSSL as the TSA. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import type { TsaClient } from '../../../src/sdk/index.js';
+import { commandLine } from '../../support/cluster/command-line.js';
+
+let directory: string;
+let cluster: LabCluster;
+let tsa: TsaClient;
+const file = (name: string): string => join(directory, name);
+
+test.before(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'taa-court-'));
+  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+});
+
+test.after.always(async () => {
+  await (tsa as TsaClient | undefined)?.close();
+  await (cluster as LabCluster | undefined)?.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+const openssl = (...args: readonly string[]): void =>
+  void execFileSync('openssl', args, { cwd: directory, stdio: 'pipe' });
+
+/** The key and certificate of a time-stamping unit, and how it answers. */
+function makeUnit(): void {
+  writeFileSync(
+    file('tsa.cnf'),
+    [
+      '[ req ]\ndistinguished_name = dn\nprompt = no\n[ dn ]\nCN = Example Unit 7',
+      '[ unit ]\nkeyUsage = critical,digitalSignature\nextendedKeyUsage = critical,timeStamping',
+      `[ tsa ]\ndefault_tsa = answer\n[ answer ]\nserial = ${file('serial')}\nsigner_digest = sha256`,
+      'default_policy = 1.2.3.4.1\ndigests = sha256\naccuracy = millisecs:100\nclock_precision_digits = 3\n',
+    ].join('\n'),
+  );
+  writeFileSync(file('serial'), '01\n');
+  writeFileSync(file('document'), 'a contract');
+  openssl(
+    ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-keyout', 'unit.key', '-out', 'unit.pem'],
+    ...['-days', '30', '-config', 'tsa.cnf', '-extensions', 'unit'],
+  );
+  openssl('ts', '-query', '-data', 'document', '-sha256', '-no_nonce', '-out', 'document.tsq');
+}
+
+/** Waits until the TSA may issue by an audit of this number or later. */
+async function passed(sequence: number): Promise<void> {
+  while ((await tsa.permitted(60_000)).sequence < sequence)
+    await new Promise((resolve) => setTimeout(resolve, 100));
+}
+
+test.serial('a court gets one file and one answer', async (t) => {
+  const admin = commandLine(cluster);
+  makeUnit();
+  const registeredAt = new Date().toISOString();
+  const holder = cluster.files.enrol('client', 'tsa-1');
+  const { certificate } = holder.files;
+  // A lease that outlasts whatever else the machine does between two audits.
+  const registered = await admin(
+    ...['client', 'register', '--client-cert', certificate, '--subscriber', 's-1', '--lease', '10m'],
+  );
+  t.is(registered.code, 0, registered.err);
+  const added = await admin('client', 'add-unit', 'tsa-1', file('unit.pem'));
+  t.is(added.code, 0, added.err);
+  t.regex((await admin('client', 'show', 'tsa-1')).out, /time-stamping unit +CN=Example Unit 7, until/);
+  tsa = cluster.connectTsa(holder, { store: file('store') });
+  await passed(2);
+  openssl(
+    ...['ts', '-reply', '-config', 'tsa.cnf', '-queryfile', 'document.tsq'],
+    ...['-signer', 'unit.pem', '-inkey', 'unit.key', '-out', 'document.tsr'],
+  );
+  const at = new Date().toISOString();
+  await passed((await tsa.permitted(60_000)).sequence + 3);
+  const got = await admin('cert', 'get', 'tsa-1', '--at', at, '--out', file('evidence'));
+  t.is(got.code, 0, got.out + got.err);
+  const token = file('document.tsr');
+  const byToken = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('by-token'));
+  t.is(byToken.code, 0, byToken.out + byToken.err);
+  t.regex(byToken.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
+  // Evidence about its own interval: it may begin before the permission that was in force when the token was made.
+  const judged = await admin('cert', 'verify', file('by-token.bracket'), '--token', token);
+  t.is(judged.code, 0, judged.out + judged.err);
+  t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
+  const stolen = await admin(
+    ...[
+      'key',
+      'compromise',
+      file('unit.pem'),
+      '--since',
+      registeredAt,
+      '--reason',
+      'stolen',
+      '--out',
+      directory,
+    ],
+  );
+  t.is(stolen.code, 0, stolen.out + stolen.err);
+  const again = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('again'));
+  rmSync(file('again.doubts'));
+  t.is((await admin('cert', 'get', 'tsa-1', '--doubts-only', '--out', file('by-token'))).code, 0);
+  for (const ran of [
+    again,
+    await admin('cert', 'verify', file('again.bracket'), '--token', token),
+    await admin('cert', 'verify', file('by-token.bracket'), '--token', token),
+  ]) {
+    t.is(ran.code, 6, ran.out + ran.err);
+    t.regex(ran.out, /^In doubt: the key of a time-stamping unit was reported stolen on .*, as of 20/);
+  }
+  const audited = await admin('audit', 'verify');
+  t.is(audited.code, 0, audited.out + audited.err);
+});

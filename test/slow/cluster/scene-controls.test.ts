@@ -1,0 +1,49 @@
+/** The scene must fail when one of the safeguards that it proves is removed: the cosigning, the verdict check, the sync. */
+
+import test from 'ava';
+import type { ExecutionContext } from 'ava';
+import type { Alteration } from '../../support/cluster/altered-build.js';
+import { complaints, play, powerTest, reason } from '../../support/cluster/scene-stage.js';
+
+const short = { kills: 0, steps: [], pauses: false, keep: false } as const;
+
+/** Plays the scene without a safeguard. It must fail for the reason for which the safeguard exists. */
+async function failsFor(
+  t: ExecutionContext,
+  expected: RegExp,
+  alterations: readonly Alteration[],
+): Promise<void> {
+  const found = complaints(await play(t, alterations, short));
+  t.true(
+    found.some((complaint) => expected.test(complaint)),
+    `nothing like ${expected.source}, but: ${found.join('; ')}`,
+  );
+}
+
+test.serial('control: without cosigning the scene fails: a certificate below the quorum', (t) =>
+  // A node takes its own cosignature alone for a published checkpoint.
+  failsFor(t, /VERIFICATION_FAILED: .*BELOW_QUORUM/, [
+    { file: 'src/audit/cosigner.js', find: '< policy.quorum)', replace: '< 0)' },
+    {
+      file: 'src/audit/note-of-lines.js',
+      find: 'return publicationFaults(',
+      replace: 'return true || publicationFaults(',
+    },
+  ]),
+);
+
+test.serial('control: without the verdict check the scene fails: a wrong clock passes', (t) =>
+  failsFor(t, /the wrong TSA was told a pass/, [
+    { file: 'src/authority/audits/verdict.js', find: "return 'fail';", replace: "return 'pass';" },
+  ]),
+);
+
+powerTest(`control: without the sync the scene fails: a log lost what was synced${reason}`, (t) =>
+  failsFor(t, /after a restart: "code":"LOG_SUSPECT"/, [
+    {
+      file: 'src/store/journal/file.js',
+      find: 'const WRITING = O_RDWR | O_DSYNC;',
+      replace: 'const WRITING = O_RDWR;',
+    },
+  ]),
+);

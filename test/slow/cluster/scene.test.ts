@@ -1,0 +1,29 @@
+import test from 'ava';
+import { pipelineSteps } from '../../support/cluster/altered-build.js';
+import { complaints, play } from '../../support/cluster/scene-stage.js';
+import { median } from '../../support/cluster/scene.js';
+
+/** The leader, then each node in turn. */
+const KILLS = 4;
+/** Time between two certificates without a fault: an audit every 400 ms, and its duration. */
+const USUAL_MS = 500;
+
+test.serial(
+  'three sites, kills at every step, a pause, a partition, the loss of all: the evidence holds',
+  async (t) => {
+    const result = await play(t, [], { kills: KILLS, steps: pipelineSteps, pauses: true, keep: true });
+    const { gapsMs, usualMs, certificates, kills, leaves, outcomes } = result;
+    const gap = median(gapsMs);
+    t.log(
+      `${certificates} certificates, ${kills} kills, ${leaves} leaves, outcomes ${JSON.stringify(outcomes)}`,
+    );
+    t.log(
+      `time between two certificates over a fault: median ${gap} ms, maximum ${gapsMs.at(-1) ?? 0} ms; usually ${usualMs} ms`,
+    );
+    t.deepEqual(complaints(result), []);
+    t.true(kills >= KILLS + pipelineSteps.length);
+    // Where audits are slow because the host is busy, a change of leader is slow as well.
+    t.true(gap <= 2_000 * Math.max(1, usualMs / USUAL_MS), `median gap ${gap} ms, usually ${usualMs} ms`);
+    t.true((outcomes['fail'] ?? 0) > 0, 'the wrong TSA was measured');
+  },
+);

@@ -1,0 +1,32 @@
+/** What `npm run` starts says how it is used, to whoever asks and to whoever is wrong. */
+
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+
+const root = findPackageRoot();
+const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  readonly scripts: Readonly<Record<string, string>>;
+};
+
+/** Without the build before it, for which nobody waits here. */
+const programs = Object.entries(scripts).flatMap(([name, command]) => {
+  const [, program = ''] = /^node (?:scripts\/run\.js )?(\S+)$/.exec(command) ?? [];
+  return program === '' || ['build', 'clean', 'prepare'].includes(name) ? [] : [[name, program] as const];
+});
+
+for (const [name, program] of programs) {
+  test(`npm run ${name} answered a wrong option, or --help, with a stack or not at all`, (t) => {
+    const run = (option: string) =>
+      spawnSync(process.execPath, [join(root, program), option], { cwd: root, encoding: 'utf8' });
+    const asked = run('--help');
+    t.is(asked.status, 0, asked.stderr);
+    t.regex(asked.stdout, /^(usage|Options):/);
+    const mistaken = run('--no-such-option');
+    t.is(mistaken.status, 2, mistaken.stderr);
+    t.regex(mistaken.stderr, /^(usage|Options):/m);
+    t.notRegex(mistaken.stderr, /\n\s+at /);
+  });
+}

@@ -1,0 +1,16 @@
+/** Worlds that lose more disks than a majority can do without. They may stop for good; what is said stays true. */
+import test from 'ava';
+import { describeBeyond } from '../../support/simulation/description.js';
+import { runWorld } from '../../support/simulation/world.js';
+
+const SEEDS = 60;
+
+test('a cluster that has lost too much says nothing false', (t) => {
+  let silent = 0;
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { violation, leads } = runWorld(describeBeyond(seed));
+    t.is(violation?.message, undefined, `seed ${seed}`);
+    if (!leads) silent += 1;
+  }
+  t.true(silent > SEEDS / 4, `${silent} clusters stopped for good`);
+});

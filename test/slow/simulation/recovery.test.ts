@@ -1,0 +1,39 @@
+/** Worlds that lose every site and restore an old backup. The 1,000 worlds of ./worlds.test.ts contain more of them. */
+import test from 'ava';
+import { describeRecovery, describeSeed } from '../../support/simulation/description.js';
+import { huntMutant } from '../../support/simulation/mutant-table.js';
+import { recoveryMutants } from '../../support/simulation/recovery/mutants.js';
+import { runWorld } from '../../support/simulation/world.js';
+
+test('a campaign has worlds of every version, raises them, and restores backups under each', (t) => {
+  const worlds = Array.from({ length: 300 }, (_, seed) => describeSeed(seed));
+  const versionsOf = (some: typeof worlds): number[] => [...new Set(some.map(({ born }) => born))].sort();
+  const raises = ({ orders }: (typeof worlds)[number]): number =>
+    orders.filter(({ kind }) => kind === 'raise').length;
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 1)), [6, 7]);
+  t.deepEqual(versionsOf(worlds.filter((world) => raises(world) === 2)), [5]);
+  t.deepEqual(versionsOf(worlds.filter(({ restores }) => restores !== undefined)), [5, 6, 7]);
+});
+
+test('a certificate was sent before the second member was attested, and did not verify (seed 4)', (t) => {
+  t.is(runWorld(describeRecovery(4)).violation, null);
+});
+
+test('two bursts of loss that overlapped never ended, and a new member took too long (seed 2000125)', (t) => {
+  t.is(runWorld(describeSeed(2000125)).violation, null);
+});
+
+test('a new member got no snapshot from a survivor that the genesis does not name (seed 121)', (t) => {
+  t.is(runWorld(describeRecovery(121)).violation, null);
+});
+
+/** Where the hunt begins, to be short. It goes on with the next seeds if that world has changed. */
+const firstSeeds: Readonly<Record<string, number>> = { B2: 3, B3: 2, B4: 2, B5: 15, B6: 4, B8: 4, B12: 4 };
+
+for (const mutant of recoveryMutants) {
+  test.serial(`${mutant.invariant} fires if ${mutant.bug}`, async (t) => {
+    t.timeout(600_000);
+    const [found] = await huntMutant(mutant, [firstSeeds[mutant.id] ?? 1]);
+    t.is(found?.invariant, mutant.invariant);
+  });
+}

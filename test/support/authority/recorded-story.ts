@@ -1,0 +1,57 @@
+/**
+ * A whole story in one file: what was committed, and which records and which state came of it. It is replayed from the
+ * file alone, so that the program that told it may change.
+ */
+
+import { describeConfiguration } from '../../../src/raft/configuration.js';
+import { encode } from '../../../src/base/cbor.js';
+import { asBytes, decodeMap } from '../../../src/base/cbor-reader.js';
+import type { Cluster } from './cluster.js';
+
+const LIMITS = { maxBytes: 1 << 24, maxDepth: 4 };
+
+export interface RecordedStory {
+  readonly entries: readonly {
+    readonly time: bigint;
+    readonly payload: Uint8Array;
+    readonly isConfiguration: boolean;
+  }[];
+  readonly records: readonly Uint8Array[];
+  readonly state: Uint8Array;
+}
+
+export const encodeStory = ({ steps, leaves, authority }: Cluster): Uint8Array =>
+  encode({
+    entries: steps.map(({ time, payload, isConfiguration }) => ({ time, payload, isConfiguration })),
+    records: leaves,
+    state: authority.snapshot(),
+  });
+
+export const decodeStory = (file: Uint8Array): RecordedStory =>
+  decodeMap(
+    file,
+    'story',
+    (reader) => ({
+      entries: reader.maps(
+        'entries',
+        (entry) => ({
+          time: entry.int64('time'),
+          payload: entry.bytes('payload'),
+          isConfiguration: entry.bool('isConfiguration'),
+        }),
+        10_000,
+      ),
+      records: reader.array('records', (value, path) => asBytes(value, {}, path), 100_000),
+      state: reader.bytes('state'),
+    }),
+    LIMITS,
+  );
+
+/** Commits to a newborn cluster what the story committed. `each` sees every entry applied. */
+export function replay(cluster: Cluster, { entries }: RecordedStory, each?: (index: number) => void): void {
+  entries.forEach(({ time, payload, isConfiguration }, index) => {
+    cluster.now = time;
+    cluster.applyPayload(payload, isConfiguration ? describeConfiguration(payload) : undefined);
+    each?.(index);
+  });
+}

@@ -1,0 +1,15 @@
+/** Every combination of votes on a leap second, and what the code decides. */
+
+import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../../src/time/leap-votes.js';
+import type { LeapVotes } from '../../../src/time/leap-votes.js';
+
+export const allVotes: readonly LeapVotes[] = listVotes.flatMap((list) =>
+  indicatorVotes.flatMap((indicator) => operatorVotes.map((operator) => ({ list, indicator, operator }))),
+);
+
+const words = { '-1': 'remove', '0': 'none', '1': 'insert' } as const;
+
+export function outcomeOf(votes: LeapVotes): string {
+  const decision = decideLeap(votes);
+  return decision.kind === 'doubt' ? `doubt: ${decision.why}` : words[`${decision.change}`];
+}

@@ -1,0 +1,69 @@
+/** Appends laboratory records through one node; each entry is acknowledged before the next is sent. */
+
+import { randomBytes } from 'node:crypto';
+import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import type { Connection } from '../../../src/operator/connection.js';
+import type { LabAcknowledgement } from '../../../src/wire/lab-messages.js';
+
+const RECORDS_AN_ENTRY = 8;
+
+export class Appender {
+  readonly #connection: Connection;
+  readonly #stream: ReturnType<Connection['nodes'][number]['lab']['Append']>;
+  #nextId = 0;
+
+  /** @param node any node: a follower forwards to the leader */
+  constructor(cluster: LabCluster, node: string) {
+    this.#connection = cluster.connectTo(cluster.files.administrator, [node]);
+    this.#stream = (this.#connection.nodes[0] as Connection['nodes'][number]).lab.Append();
+    // Errors are handled while an answer is awaited; afterwards, when a test ends the node, they do not matter.
+    this.#stream.on('error', () => undefined);
+  }
+
+  /**
+   * Resolves when the records are committed. If a busy host did not commit them in time, their outcome is unknown: they are sent
+   * again, and may be in the log twice.
+   */
+  async append(records: readonly Uint8Array[]): Promise<void> {
+    let refused: string;
+    do refused = await this.#answer(records);
+    while (refused === 'OUTCOME_UNKNOWN');
+    if (refused !== '') throw new Error(`the append was refused: ${refused}`);
+  }
+
+  close(): void {
+    // A channel that is closed lets its calls go on, and this one never ends.
+    this.#stream.cancel();
+    this.#connection.close();
+  }
+
+  #answer(records: readonly Uint8Array[]): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const heard = ({ refused }: LabAcknowledgement): void => {
+        this.#stream.off('error', reject);
+        resolve(refused);
+      };
+      this.#stream.once('data', heard);
+      this.#stream.once('error', reject);
+      this.#stream.write({ firstId: this.#nextId, records: records.map((record) => Buffer.from(record)) });
+      this.#nextId += records.length;
+    });
+  }
+}
+
+/** Appends `entries` entries with eight records of this size each. */
+export async function append(
+  cluster: LabCluster,
+  node: string,
+  entries: number,
+  recordBytes: number,
+  recordOf: (bytes: number) => Buffer = randomBytes,
+): Promise<void> {
+  const appender = new Appender(cluster, node);
+  try {
+    for (let entry = 0; entry < entries; entry += 1)
+      await appender.append(Array.from({ length: RECORDS_AN_ENTRY }, () => recordOf(recordBytes)));
+  } finally {
+    appender.close();
+  }
+}

@@ -1,0 +1,24 @@
+/** taactl as used by a person with a certificate of a laboratory cluster. */
+
+import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { taactl, type Ran } from '../taactl/run.js';
+
+type Ports = ReadonlyMap<string, { readonly administration: number; readonly clients?: number }>;
+
+/** The flags with the nodes' addresses and the person's identity. */
+export function connection(holder: Holder, ports: Ports): readonly string[] {
+  const listener = holder.identity.includes('/subscriber/') ? 'clients' : 'administration';
+  const endpoints = [...ports].map(([node, port]) => `${node}=127.0.0.1:${port[listener] ?? 0}`);
+  const { certificate, key, authority } = holder.files;
+  return ['--endpoints', endpoints.join(','), '--ca', authority, '--cert', certificate, '--key', key];
+}
+
+/** Runs commands as `holder`, by default the administrator. Nodes may be added to `ports` and removed between commands. */
+export const commandLine =
+  (
+    { files, ports: all }: LabCluster,
+    { holder = files.administrator, ports = all }: { readonly holder?: Holder; readonly ports?: Ports } = {},
+  ) =>
+  (...args: string[]): Promise<Ran> =>
+    taactl([...args, ...connection(holder, ports), '--genesis', files.genesisFile]);

@@ -1,0 +1,63 @@
+/** Asks a single node of a cluster for its status, its clock and its copy of the log. */
+
+import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { decode } from '../../../src/base/cbor.js';
+import type { CborMap } from '../../../src/base/cbor.js';
+import { isMap } from '../../../src/base/cbor-reader.js';
+import type { GetClockResponse__Output } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { until } from './until.js';
+
+/** A running node answers in milliseconds, unless the machine is busy. */
+const ANSWER_WITHIN_MS = 30_000;
+const LEAVES_A_CALL = 512;
+
+export const statusOf = (cluster: LabCluster, node: string): Promise<GetStatusResponse__Output> =>
+  cluster.statusOf(node, ANSWER_WITHIN_MS);
+
+export const clockOf = (cluster: LabCluster, node: string): Promise<GetClockResponse__Output> =>
+  cluster.ask(node, async (connection) => {
+    const { value } = await connection.call('GetClock', {}, ANSWER_WITHIN_MS);
+    return value;
+  });
+
+/** Every leaf that a node has. */
+export async function wholeLog(cluster: LabCluster, node: string): Promise<readonly Uint8Array[]> {
+  const size = Number((await statusOf(cluster, node)).logSize);
+  return cluster.ask(node, async (connection) => {
+    const leaves: Uint8Array[] = [];
+    while (leaves.length < size) {
+      const answer = await connection.call(
+        'GetEntries',
+        { start: String(leaves.length), count: Math.min(LEAVES_A_CALL, size - leaves.length) },
+        ANSWER_WITHIN_MS,
+      );
+      leaves.push(...answer.value.leaves);
+    }
+    return leaves;
+  });
+}
+
+/** Every record in the log of a node. */
+export async function recordsOf(cluster: LabCluster, node: string): Promise<readonly CborMap[]> {
+  return (await wholeLog(cluster, node)).map((leaf) => decode(leaf)).filter(isMap);
+}
+
+/** The leader according to the first node that answers, which may still name one that has just been lost. */
+export async function leaderOf(cluster: LabCluster): Promise<string> {
+  let leader = '';
+  await until('a leader', async () => (leader = (await cluster.status()).value.leader) !== '');
+  return leader;
+}
+
+/** Hands leadership to this node; resolves when the node itself reports that it leads. */
+export async function handLeadershipTo(cluster: LabCluster, node: string): Promise<void> {
+  await until(`${node} leads`, async () => {
+    const { role, leader } = await statusOf(cluster, node);
+    if (role === 'RAFT_ROLE_LEADER') return true;
+    await cluster.ask(leader, (connection) =>
+      connection.call('TransferLeadership', { node }, ANSWER_WITHIN_MS),
+    );
+    return false;
+  });
+}

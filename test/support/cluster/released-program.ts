@@ -1,0 +1,94 @@
+/**
+ * The program of a release, built from this repository's history: what people installed, wrote programs against, and
+ * filled data directories with. Needs a clone that has this commit (not a shallow one).
+ */
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type * as LabModule from '../../../src/lab/lab-cluster.js';
+import type * as LaboratoryModule from '../../../src/lab/laboratory.js';
+import type * as TaactlModule from '../../../cmd/taactl/program.js';
+import type * as SdkModule from '../../../src/sdk/index.js';
+import type * as VerifyModule from '../../../src/verify/index.js';
+
+/** The released commits, by the state machine version that each brought. */
+export const RELEASES = { 5: '5178759', 6: '49c8dd97' } as const;
+export type Release = (typeof RELEASES)[keyof typeof RELEASES];
+
+const root = process.cwd();
+const FONT = join('dist', 'src', 'report', 'rendering', 'BIZUDPGothic.ttf');
+/** Below node_modules, where the released program finds its packages, and where nobody looks for sources. */
+const cache = join(root, 'node_modules', '.cache');
+
+export interface ReleasedProgram {
+  readonly directory: string;
+  readonly taad: string;
+  readonly lab: typeof LabModule;
+  readonly laboratory: typeof LaboratoryModule;
+  readonly taactl: typeof TaactlModule;
+  readonly sdk: typeof SdkModule;
+  readonly verify: typeof VerifyModule;
+}
+
+/** Builds it once for each clone. */
+export async function releasedProgram(release: Release = RELEASES[5]): Promise<ReleasedProgram> {
+  const directory = join(cache, `taa-${release}`);
+  if (!existsSync(directory)) build(release, directory);
+  const load = (module: string): Promise<unknown> =>
+    import(pathToFileURL(join(directory, 'dist', module)).href);
+  return {
+    directory,
+    taad: join(directory, 'dist', 'cmd', 'taad.js'),
+    lab: (await load('src/lab/lab-cluster.js')) as typeof LabModule,
+    laboratory: (await load('src/lab/laboratory.js')) as typeof LaboratoryModule,
+    taactl: (await load('cmd/taactl/program.js')) as typeof TaactlModule,
+    sdk: (await load('src/sdk/index.js')) as typeof SdkModule,
+    verify: (await load('src/verify/index.js')) as typeof VerifyModule,
+  };
+}
+
+/** In a directory of its own that is renamed when complete: two tests may build at the same time. */
+function build(release: Release, directory: string): void {
+  mkdirSync(cache, { recursive: true });
+  const scratch = mkdtempSync(join(cache, 'building-'));
+  try {
+    const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
+    const archive = spawnSync('git', ['archive', release, '--', ...parts], {
+      cwd: root,
+      maxBuffer: 1 << 28,
+    });
+    if (archive.status !== 0)
+      throw new Error(
+        `this clone lacks the released commit ${release} (${archive.stderr.toString().trim()}); fetch it with: git fetch --unshallow`,
+      );
+    execFileSync('tar', ['-x', '-C', scratch], { input: archive.stdout });
+    const tsconfig = join(scratch, 'tsconfig.json');
+    writeFileSync(
+      tsconfig,
+      readFileSync(tsconfig, 'utf8').replace(/"include": \[.*]/, '"include": ["cmd", "src"]'),
+    );
+    const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
+    execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck'], { stdio: 'inherit' });
+    // From the second release on, taad runs as a bundle, and its reports need a font.
+    const bundler = join(scratch, 'scripts', 'join-programs.js');
+    if (existsSync(bundler)) {
+      execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
+      cpSync(join(root, FONT), join(scratch, FONT));
+    }
+    renameSync(scratch, directory);
+  } catch (error) {
+    rmSync(scratch, { recursive: true, force: true });
+    if (!existsSync(directory)) throw error;
+  }
+}

@@ -1,0 +1,90 @@
+/** One process of a crowd: many TSAs with the SDK, which connect at one moment and are watched (./crowd.ts). */
+
+import { mkdirSync, readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { connect as connectTsa, TsaClient } from '../../../src/sdk/index.js';
+import { epochMs } from './messages.js';
+import type {
+  CrowdChange,
+  CrowdClient,
+  CrowdConnection,
+  CrowdErrors,
+  FromClients,
+  ToClients,
+} from './messages.js';
+
+const REPORT_MS = 100;
+
+type Sdk = { readonly connect: typeof connectTsa };
+
+const tell = (message: FromClients): void => void process.send?.(message);
+
+const clients: TsaClient[] = [];
+let changes: CrowdChange[] = [];
+let errors: Record<string, CrowdErrors> = {};
+let connectAll = (): void => undefined;
+
+async function load(connection: CrowdConnection, members: readonly CrowdClient[]): Promise<void> {
+  const { connect } = (await import(pathToFileURL(connection.sdk).href)) as Sdk;
+  const trust = new Uint8Array(readFileSync(connection.genesisFile));
+  // As after a power failure: each has its store already.
+  for (const { store } of members) mkdirSync(store, { recursive: true });
+  connectAll = () => {
+    // In turns of the event loop, as separate machines would be: the first must not wait for the last.
+    const next = (at: number): void => {
+      const member = members[at];
+      if (member === undefined) return;
+      clients.push(
+        watched(member.name, connect({ ...connection, trust, tls: member.pem, store: member.store })),
+      );
+      setImmediate(() => next(at + 1));
+    };
+    next(0);
+  };
+  tell({ kind: 'loaded' });
+}
+
+function watched(name: string, client: TsaClient): TsaClient {
+  let wasServed = false;
+  client.on('state', ({ interlock, connection }) => {
+    const served = interlock.open && connection.kind === 'connected';
+    if (served !== wasServed) changes.push({ name, served, at: epochMs() });
+    wasServed = served;
+  });
+  client.on('error', ({ code, message }) => count(code, message));
+  client.on('verdict', ({ outcome, node }) => {
+    if (outcome.verdict !== 'pass') count(`${outcome.verdict}: ${outcome.reason}`, `an audit by ${node}`);
+  });
+  return client;
+}
+
+function count(code: string, example: string): void {
+  errors[code] = { count: (errors[code]?.count ?? 0) + 1, example };
+}
+
+function report(): void {
+  if (changes.length > 0) tell({ kind: 'changes', changes });
+  if (Object.keys(errors).length > 0) tell({ kind: 'errors', errors });
+  changes = [];
+  errors = {};
+}
+
+setInterval(report, REPORT_MS);
+process.on('message', (message: ToClients) => {
+  switch (message.kind) {
+    case 'load':
+      void load(message.connection, message.clients);
+      break;
+    case 'connect':
+      connectAll();
+      break;
+    case 'close':
+      void Promise.all(clients.map((client) => client.close())).then(() => {
+        report();
+        process.exit();
+      });
+      break;
+  }
+});
+// Whoever started the crowd is gone.
+process.on('disconnect', () => process.exit());

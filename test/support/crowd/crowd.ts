@@ -1,0 +1,163 @@
+/**
+ * A crowd of TSAs with the SDK in processes of their own, as after a power failure: all connect at one moment, and the time is
+ * taken until each is served: it has a session, and may issue.
+ */
+
+import { fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { epochMs } from './messages.js';
+import type { CrowdErrors, FromClients, ToClients } from './messages.js';
+
+/** Registrations that wait for their commit at the same time. */
+const REGISTERED_TOGETHER = 32;
+const LOOK_MS = 20;
+/** Each TSA would have the four threads of Node for its own disk: so many share them here that they would wait for each other. */
+const ROOM = { UV_THREADPOOL_SIZE: '256' };
+
+const own = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+
+export interface CrowdOptions {
+  readonly processes: number;
+  /** Where their certificates go, a directory each. */
+  readonly directory: string;
+  /** Module with the SDK; by default that of this build. */
+  readonly sdk?: string;
+  /** Options of Node for the processes, for instance `--cpu-prof`. */
+  readonly execArgv?: readonly string[];
+}
+
+export class Crowd {
+  readonly #processes: readonly ChildProcess[];
+  readonly #size: number;
+  /** Of each, the last change. */
+  readonly #state = new Map<string, { readonly served: boolean; readonly at: number }>();
+  #errors = new Map<string, CrowdErrors>();
+
+  private constructor(size: number, processes: readonly ChildProcess[]) {
+    this.#size = size;
+    this.#processes = processes;
+    for (const process of processes) process.on('message', (message: FromClients) => this.#told(message));
+  }
+
+  /** Starts the processes; nobody connects yet. */
+  static async start(cluster: LabCluster, holders: readonly Holder[], options: CrowdOptions): Promise<Crowd> {
+    const { processes: count, directory, sdk = own('../../../src/sdk/index.js'), execArgv = [] } = options;
+    const connection = {
+      cluster: cluster.files.plan.clusterId,
+      genesisFile: cluster.files.genesisFile,
+      endpoints: cluster.clientEndpoints(),
+      sdk,
+    };
+    const processes = Array.from({ length: count }, () =>
+      fork(own('./clients.js'), {
+        execArgv: [...execArgv],
+        detached: true,
+        env: { ...process.env, ...ROOM },
+      }),
+    );
+    const crowd = new Crowd(holders.length, processes);
+    await Promise.all(
+      processes.map((process, at) => {
+        const mine = holders.filter((_, n) => n % count === at);
+        const clients = mine.map(({ name, pem }) => ({ name, pem, store: join(directory, name) }));
+        const loaded = new Promise((resolve, reject) => {
+          process.once('message', resolve);
+          process.once('exit', () => reject(new Error('a process of the crowd ended while it started')));
+        });
+        say(process, { kind: 'load', connection, clients });
+        return loaded;
+      }),
+    );
+    return crowd;
+  }
+
+  get pids(): readonly number[] {
+    return this.#processes.map(({ pid }) => pid as number);
+  }
+
+  /** All at once. @returns the moment, as `epochMs` */
+  connect(): number {
+    const begun = epochMs();
+    for (const process of this.#processes) say(process, { kind: 'connect' });
+    return begun;
+  }
+
+  /** How many are served now. */
+  get served(): number {
+    return [...this.#state.values()].filter(({ served }) => served).length;
+  }
+
+  /** Resolves when all are served, or the patience is used up. @returns how many are */
+  async allServed(patienceMs: number): Promise<number> {
+    const deadline = performance.now() + patienceMs;
+    while (this.served < this.#size && performance.now() < deadline) await sleep(LOOK_MS);
+    return this.served;
+  }
+
+  /** How long after that moment each has been served without interruption; 0 if it was already. Ascending; unit: ms. */
+  servedAfter(since: number): readonly number[] {
+    return [...this.#state.values()]
+      .flatMap(({ served, at }) => (served ? [Math.max(0, at - since)] : []))
+      .sort((a, b) => a - b);
+  }
+
+  /** By code, since this was last asked. */
+  takeErrors(): ReadonlyMap<string, CrowdErrors> {
+    const errors = this.#errors;
+    this.#errors = new Map();
+    return errors;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#processes.map((process) => end(process)));
+  }
+
+  #told(message: FromClients): void {
+    if (message.kind === 'changes')
+      for (const { name, served, at } of message.changes) this.#state.set(name, { served, at });
+    if (message.kind !== 'errors') return;
+    for (const [code, { count, example }] of Object.entries(message.errors))
+      this.#errors.set(code, { count: count + (this.#errors.get(code)?.count ?? 0), example });
+  }
+}
+
+const say = (process: ChildProcess, message: ToClients): void => void process.send(message);
+
+async function end(process: ChildProcess): Promise<void> {
+  if (process.exitCode !== null || process.signalCode !== null) return;
+  const ended = new Promise((resolve) => process.once('exit', resolve));
+  say(process, { kind: 'close' });
+  await ended;
+}
+
+/** New TSAs with their certificates, registered by the administrator, many at a time. */
+export async function registerMany(
+  cluster: LabCluster,
+  names: readonly string[],
+): Promise<readonly Holder[]> {
+  const { administrator, enrol } = cluster.files;
+  const holders: Holder[] = [];
+  for (let from = 0; from < names.length; from += REGISTERED_TOGETHER) {
+    const some = names.slice(from, from + REGISTERED_TOGETHER).map((name) => enrol('client', name));
+    await Promise.all(
+      some.map(({ name, identity, signer }) =>
+        signAndSubmit(cluster.operator, administrator, {
+          command: 'registerClient',
+          subscriber: `subscriber-of-${name}`,
+          identity,
+          spki: signer.spki,
+          policy: {},
+          details: null,
+        }),
+      ),
+    );
+    holders.push(...some);
+  }
+  return holders;
+}

@@ -1,0 +1,87 @@
+/** Parsers of evidence about a moment, which anybody may hand to a court: brackets and time-stamp tokens. */
+
+import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
+import { bytesOf, concat, equalBytes } from '../../../src/base/bytes.js';
+import { CborError } from '../../../src/base/cbor.js';
+import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../../src/base/der.js';
+import { looksLikeToken } from '../../../src/verify/file-kinds.js';
+import {
+  checkSignature,
+  isTokenOf,
+  readTimeStampToken,
+  readToken,
+  readUnitCertificate,
+} from '../../../src/verify/time-stamp-token.js';
+import { decodeUnits } from '../../../src/verify/moment/units.js';
+import { fixture } from '../verify/fixtures.js';
+import { inBer } from '../verify/token-maker.js';
+import { must, type FuzzTarget } from './target.js';
+
+const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
+
+const bracketFiles: FuzzTarget = {
+  name: 'bracket',
+  corpus: [file('formats/bracket.cbor')],
+  run: (input) => {
+    try {
+      const bracket = decodeBracket(input);
+      must(bracket.receipts.length <= 2, 'at most two receipts');
+      must(equalBytes(encodeBracket(bracket), input), 'one encoding');
+      return bracket.units === null || decodeUnits(bracket.units.body) === null ? 'without units' : 'whole';
+    } catch (error) {
+      if (error instanceof CborError) return 'refused';
+      throw error;
+    }
+  },
+};
+
+const original = readTimeStampToken(file('tokens/rsa.tsr'));
+const streamed = inBer(file('tokens/pss.tst'), 'indefinite');
+const signers = [
+  file('tokens/rsa.crt'),
+  ...(readTimeStampToken(streamed)?.signer.certificates ?? []),
+].flatMap((der) => readUnitCertificate(der) ?? []);
+
+/** Both signers signed the same TSTInfo and nothing else. */
+function runToken(input: Uint8Array): string {
+  const token = readToken(input);
+  if ('fault' in token) return token.fault === 'altered' ? 'altered' : 'refused';
+  must(looksLikeToken(input), 'what is read is recognised');
+  must(token.made.earliest <= token.made.latest, 'an interval');
+  const signature = checkSignature(token, signers);
+  if (!signers.some((signer) => isTokenOf(token, signer)))
+    return typeof signature === 'string' ? signature : 'not judged';
+  must(signature === 'sound', 'one opinion of the signature');
+  must(isDeepStrictEqual({ ...token, signer: null }, { ...original, signer: null }), 'what was signed');
+  return 'signed';
+}
+
+const tokens: FuzzTarget = {
+  name: 'time-stamp-token',
+  corpus: [file('tokens/rsa.tsr'), file('tokens/ec.tsr'), file('tokens/sha1.tsr')],
+  run: runToken,
+};
+
+const response = DerReader.whole(file('tokens/rsa.tsr'), Tag.sequence);
+response.any();
+const bare = response.any().bytes;
+
+const foreignTokens: FuzzTarget = {
+  name: 'time-stamp-token-ber',
+  corpus: [
+    streamed,
+    inBer(bare, 'indefinite'),
+    concat([inBer(bare, 'padded'), new Uint8Array(40)]),
+    sequence(sequence(integer(2), sequence(utf8String('no')), bitString(Uint8Array.of(0x80), 7))),
+  ],
+  // Damage to a text would mostly end at its decoding, so the damaged bytes are written as text afterwards.
+  repair: (input, random) =>
+    random.chance(0.7)
+      ? input
+      : bytesOf(Buffer.from(input).toString(random.pick(['hex', 'base64', 'base64url'] as const))),
+  run: runToken,
+};
+
+export const evidenceTargets: readonly FuzzTarget[] = [bracketFiles, tokens, foreignTokens];

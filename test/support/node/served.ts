@@ -1,0 +1,38 @@
+/** A node of a small cluster as the gRPC services see it; without a clock's worker, certificates or a disk to warn of. */
+
+import type { ClockService } from '../../../src/clock/index.js';
+import type { NodeCore } from '../../../src/node/node.js';
+import { DiskWatch } from '../../../src/host/monitors/disk-space.js';
+import { ServedNode } from '../../../src/host/backends/node.js';
+import type { NodeDoors } from '../../../src/rpc/backend.js';
+import { fakeHistory } from '../history/fake-history.js';
+import type { SmallNode } from './small-cluster.js';
+
+export function doorsOf({ core }: SmallNode): NodeDoors {
+  const disk = new DiskWatch(
+    () => Promise.resolve({ free: 2 ** 40, total: 2 ** 40 }),
+    () => [],
+    { notify: () => undefined },
+  );
+  const clock = { status: () => new Promise(() => undefined) } as unknown as ClockService;
+  const served = new ServedNode(core as NodeCore, clock, {
+    genesisFile: new Uint8Array(),
+    storageEngine: '',
+    sourceName: '',
+    reportIssuer: null,
+    leapList: () => {
+      throw new Error('nobody asks');
+    },
+    certificateEnds: () => [],
+    disk,
+    peers: { warnings: [] },
+    administrationOf: () => null,
+    clocks: { warnings: [] },
+    notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
+    serving: { impairment: null },
+    history: fakeHistory([]),
+  });
+  served.close();
+  disk.close();
+  return served.doors;
+}

@@ -1,0 +1,171 @@
+/**
+ * Real listeners before a real state machine with two subscribers: `s-1` with its device and its person, and a rival. The doors hand out
+ * whatever they are asked for, as those of a node do: only the services stand between the two.
+ */
+
+import type { ExecutionContext } from 'ava';
+import { subscriberStateOf } from '../../../src/authority/subscribers/subscribers.js';
+import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
+import { sha256 } from '../../../src/base/crypto.js';
+import { Holdings } from '../../../src/host/backends/subscriber-index.js';
+import { admission } from '../../../src/node/sessions/admission.js';
+import { Connection } from '../../../src/operator/connection.js';
+import { parseCertificate } from '../../../src/base/x509.js';
+import { generateKey, spkiOf } from '../../../src/pki/signer.js';
+import type { TlsMaterial } from '../../../src/pki/tls.js';
+import type { LogDoor, RegisterDoor } from '../../../src/rpc/backend.js';
+import { parseMonth } from '../../../src/time/month.js';
+import { serviceDefinition } from '../../../src/wire/descriptor.js';
+import { fakeHistory } from '../history/fake-history.js';
+import { AuditedDevice } from '../verify/audited-device.js';
+import { cluster as pki, clusterId, startFake, type FakeNode, type TestServers } from './fake-node.js';
+
+export const MONTH = '2026-11';
+const PIECE = 1 << 18;
+
+export const keyIn = ({ chain }: TlsMaterial): Uint8Array => parseCertificate(chain[0] as Uint8Array).spki;
+
+export class TwoSubscribers extends AuditedDevice {
+  readonly person = pki.material('subscriber', 's-1-a');
+  readonly rivalDevice: string;
+  /** By hexadecimal hash. */
+  readonly files = new Map<string, Uint8Array>();
+  readonly entries: Awaited<ReturnType<RegisterDoor['entries']>>[number][] = [];
+
+  constructor(version = 6) {
+    super(version);
+    const identity = `taa://${clusterId}/client/rival-tsa`;
+    const spki = spkiOf(generateKey('ecdsa-p256'));
+    this.order({ command: 'registerClient', subscriber: 'rival', identity, spki, policy: {}, details: null });
+    this.rivalDevice = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+    this.order({
+      command: 'registerSubscriberPerson',
+      name: 's-1-a',
+      subscriber: 's-1',
+      spki: keyIn(this.person),
+    });
+  }
+
+  /** Made by n1 and, unless `confirmer` is null, confirmed. @returns the hash of its document */
+  report(subscriber: string, file: Uint8Array, number = 1, confirmer: string | null = 'n2'): Uint8Array {
+    const [hash, document] = [sha256(file), this.#keep(file)];
+    const name = { subscriber, month: parseMonth(MONTH) ?? 0, number, hash };
+    const size = this.cluster.leaves.length;
+    const made = this.cluster.propose('n1', { kind: 'report', ...name, says: hash, size, document });
+    if (!made.accepted) throw new Error(made.reason);
+    if (confirmer !== null) this.cluster.propose(confirmer, { kind: 'reportDerived', ...name });
+    return document;
+  }
+
+  /** An entry of the register with one document, whose name is also its contents. @returns its hash */
+  document(name: string, fields: Partial<(typeof this.entries)[number]>): Uint8Array {
+    const hash = this.#keep(bytesOf(name));
+    const { responseSerialize, responseDeserialize } = serviceDefinition('taa.v1.AdminService').ListEntries;
+    const [blank] = responseDeserialize(responseSerialize({ entries: [{}] })).entries;
+    if (blank !== undefined)
+      this.entries.push({ ...blank, ...fields, documents: [{ hash, name, erased: false, size: '0' }] });
+    return hash;
+  }
+
+  /** Listeners for the log as it is now. */
+  async serve(t: ExecutionContext): Promise<TestServers & { readonly connection: Connection }> {
+    const started = await startFake(t, { limits: { callsPerSecond: 1e9 } });
+    this.stand(started.node);
+    const endpoints = [{ node: 'n1', address: `127.0.0.1:${started.servers.ports.clients}` }];
+    const connection = new Connection({
+      cluster: clusterId,
+      endpoints,
+      tls: this.person,
+      isOfSubscriber: true,
+    });
+    t.teardown(() => connection.close());
+    return { ...started, connection };
+  }
+
+  /** Puts this state behind the doors of a fake node. */
+  stand(node: FakeNode): void {
+    const { doors } = node;
+    const { authority, leaves } = this.cluster;
+    const status = doors.admin.status();
+    node.refuse = (caller, acts) => admission(authority, caller, acts);
+    Object.assign(doors.log, this.#logDoor());
+    Object.assign(doors.history, fakeHistory(leaves));
+    const holdings = new Holdings(doors.log, doors.history);
+    doors.holdings.reports = (subscriber) => holdings.reports(subscriber);
+    doors.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
+    doors.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
+    Object.assign(doors.register, this.#registerDoor());
+    const { admin } = doors;
+    admin.status = () => ({
+      ...status,
+      logSize: String(leaves.length),
+      clusterTimeTaiNs: String(this.cluster.now),
+    });
+    admin.people = () => authority.people();
+    admin.notices = (subscriber, count) => authority.notices(subscriber, count);
+    admin.notice = (notice, to) =>
+      Promise.resolve({ notice, topic: 'deviceStopped', subject: `to ${to ?? 'all'}`, text: '', values: {} });
+    admin.subscribers = () =>
+      authority.devices().map(({ id, subscriber }) => ({
+        ...subscriberStateOf(authority.subscribers(), subscriber),
+        ...{ id: subscriber, devices: [id], details: sha256(bytesOf(`contacts of ${subscriber}`)) },
+      }));
+    admin.clients = (id) =>
+      authority
+        .devices()
+        .filter((device) => id === null || device.id === id)
+        .map((device) => ({
+          device,
+          policy: authority.policyFor(device),
+          connected: false,
+          lastAudit: null,
+        }));
+  }
+
+  #logDoor(): Partial<LogDoor> {
+    const log = this.log();
+    const { leaves } = this.cluster;
+    return {
+      size: () => leaves.length,
+      checkpoint: (minSize) => log.checkpoint(minSize),
+      entries: (start, count) => Promise.resolve(leaves.slice(start, start + count)),
+      inclusionProof: async (leaf, size) => ({
+        ...(await log.inclusionProof(leaf, size || leaves.length)),
+        size,
+      }),
+      body: (hash) =>
+        log.body(hash).then(
+          ({ salt, body }) => ({ salt, bytes: body }),
+          () => ({ salt: new Uint8Array(16), bytes: bytesOf('a body') }),
+        ),
+    };
+  }
+
+  #registerDoor(): Partial<RegisterDoor> {
+    return {
+      entries: () => Promise.resolve(this.entries),
+      documents: () =>
+        Promise.resolve(
+          [...this.files].map(([hash, file]) => ({
+            ...{ hash: Buffer.from(hash, 'hex'), leafIndex: '1', here: true, entry: '7' },
+            name: Buffer.from(file.subarray(0, 40)).toString(),
+          })),
+        ),
+      read: (hash, at) => {
+        const file = this.files.get(hexOf(hash)) ?? new Uint8Array(0);
+        return Promise.resolve({
+          salt: new Uint8Array(16),
+          size: file.length,
+          at,
+          bytes: file.subarray(at, at + PIECE),
+        });
+      },
+    };
+  }
+
+  #keep(file: Uint8Array): Uint8Array {
+    const hash = sha256(concat([new Uint8Array(16), file]));
+    this.files.set(hexOf(hash), file);
+    return hash;
+  }
+}

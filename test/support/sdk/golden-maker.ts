@@ -1,0 +1,31 @@
+/** Made the golden report with its receipt, once. Its keys are random, so it refuses to replace them. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { recordOf } from '../../../src/verify/log/audit-records.js';
+import { encodeReportReceipt } from '../../../src/verify/report-receipt.js';
+import { exampleReport } from '../report/example.js';
+import { TwoSubscribers } from '../rpc/two-subscribers.js';
+import { DAY } from '../verify/audited-device.js';
+
+const world = new TwoSubscribers();
+const { file } = (await exampleReport()).derived;
+world.wait(32n * DAY);
+world.report('s-1', file);
+const log = world.log();
+const { note, size } = await log.checkpoint();
+
+async function proven(type: string) {
+  const index = world.cluster.leaves.findIndex((leaf) => recordOf(leaf, type) !== null);
+  return { index, ...(await log.inclusionProof(index, size)) };
+}
+
+const [report, confirmation] = [await proven('report'), await proven('reportConfirmed')];
+const files = {
+  'report-genesis.cbor': world.genesisFile,
+  'report.cbor': file,
+  'report.cbor.receipt': encodeReportReceipt({ checkpoint: note, report, confirmation }),
+};
+for (const [name, bytes] of Object.entries(files))
+  writeFileSync(join(findPackageRoot(), 'test/fixtures/formats/tsa', name), bytes, { flag: 'wx' });

@@ -1,0 +1,134 @@
+/**
+ * A recovery never loosens anything: the rules, as somebody checks them who remembers every history of a cluster, also those that were
+ * lost. They are fed with what people sign and with what nodes tell TSAs.
+ */
+import { hexOf } from '../../../../src/base/bytes.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import type {
+  NoticeMessage,
+  OutcomeMessage,
+  SessionResponse,
+  StopOrderMessage,
+} from '../../../../src/wire/messages.js';
+import { demand } from '../violation.js';
+
+/** `released` drops its stop when Welcome names none. `reporting` reports its stop, and waits until its release is named. */
+export type Sdk = 'released' | 'reporting';
+
+/** Stops are told apart by their reasons, because a lost one may have had the number of a later one. */
+const numberOf = (reason: string): number => Number(/^stop (\d+)$/.exec(reason)?.[1] ?? 0);
+
+/** What one TSA has been told, across all histories. */
+export class TsaRules {
+  readonly name: string;
+  readonly sdk: Sdk;
+  /** The stop that it obeys. */
+  stop: StopOrderMessage | null = null;
+  checks = 0;
+  #isHeld = false;
+  /** Numbers jump at a recovery only from version 7 on. */
+  #numbersJump = true;
+  #stopsOrdered = 0;
+  #stopsReleased = 0;
+  readonly #certificates = new Map<number, string>();
+  readonly #notices = new Map<number, string>();
+  #lastNotice = -1;
+  /** Notices of lost records that were passed on to its program since the last recovery. */
+  #toldOfLoss = 0;
+
+  constructor(name: string, sdk: Sdk) {
+    this.name = name;
+    this.sdk = sdk;
+  }
+
+  /** The reason for the next stop order. */
+  nextStop(): string {
+    this.#stopsOrdered += 1;
+    return `stop ${this.#stopsOrdered}`;
+  }
+
+  recovered(version: number): void {
+    this.#isHeld = true;
+    this.#numbersJump &&= version >= 7;
+    this.#toldOfLoss = 0;
+  }
+
+  /** People sign that the hold ends. That also ends a lost stop that the SDK cannot report. */
+  signedHoldRelease(): void {
+    this.#isHeld = false;
+    if (this.sdk === 'released') this.#stopsReleased = this.#stopsOrdered;
+  }
+
+  /** People release the stop with this reason. That also ends the earlier ones that it replaced, but no later one that was lost. */
+  signedStopRelease(reason: string): void {
+    this.#stopsReleased = Math.max(this.#stopsReleased, numberOf(reason));
+  }
+
+  told(message: SessionResponse): void {
+    this.checks += 1;
+    // A stop that is not committed yet has no number, and may be refused in the end.
+    if (message.kind === 'stopOrder' && message.order !== 0)
+      this.#obey({ order: message.order, reason: message.reason });
+    else if (message.kind === 'stopRelease' && message.order === this.stop?.order) this.#drop();
+    else if (message.kind === 'welcome') this.#welcomed(message);
+    else if (message.kind === 'outcome' && message.receipt.length > 0) this.#certified(message);
+    else if (message.kind === 'notice') this.#noticed(message);
+  }
+
+  /** SubscribersAreTold: an SDK passes a notice on only if its number is higher than all before. */
+  get wasToldOfLoss(): boolean {
+    return !this.#numbersJump || this.#toldOfLoss > 0;
+  }
+
+  /** HeldUntilReleased: no session opens after a recovery before people have signed for the device. */
+  #welcomed({ stop, released }: Extract<SessionResponse, { kind: 'welcome' }>): void {
+    demand(
+      !this.#isHeld,
+      'HeldUntilReleased',
+      () => `${this.name} is welcomed, but nobody has signed for it`,
+    );
+    if (stop !== null) this.#obey(stop);
+    else if (this.sdk === 'released' || released?.order === this.stop?.order) this.#drop();
+  }
+
+  /** An older stop does not stand for a newer one. A node cannot know that of an SDK that does not report its stop. */
+  #obey(stop: StopOrderMessage): void {
+    if (this.sdk === 'reporting' && numberOf(stop.reason) < numberOf(this.stop?.reason ?? '')) this.#drop();
+    this.stop = stop;
+  }
+
+  /** StopEndsByRelease: a TSA drops a stop only after people have signed a release that is newer. */
+  #drop(): void {
+    const number = numberOf(this.stop?.reason ?? '');
+    demand(number <= this.#stopsReleased, 'StopEndsByRelease', () => `${this.name} drops stop ${number}`);
+    this.stop = null;
+  }
+
+  /** NumberNamesOneAudit, TenDigits. */
+  #certified({ sequence, receipt }: OutcomeMessage): void {
+    const certificate = hexOf(sha256(decodeReceipt(receipt).certificate));
+    const known = this.#certificates.get(sequence) ?? certificate;
+    demand(
+      !this.#numbersJump || known === certificate,
+      'NumberNamesOneAudit',
+      () => `${this.name} has two certificates of audit ${sequence}`,
+    );
+    demand(sequence < 1e10, 'TenDigits', () => `${this.name} has audit ${sequence}`);
+    this.#certificates.set(sequence, certificate);
+  }
+
+  /** NumberNamesOneNotice. */
+  #noticed({ notice, topic, text }: NoticeMessage): void {
+    const known = this.#notices.get(notice) ?? text;
+    demand(
+      !this.#numbersJump || known === text,
+      'NumberNamesOneNotice',
+      () => `${this.name} has two notices ${notice}`,
+    );
+    this.#notices.set(notice, text);
+    if (notice <= this.#lastNotice) return;
+    this.#lastNotice = notice;
+    if (topic === 'recordsLost') this.#toldOfLoss += 1;
+  }
+}

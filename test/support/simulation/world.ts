@@ -1,0 +1,669 @@
+/**
+ * One simulated world: whole nodes, their disks, network and clocks, TSAs with and without a right clock, clients that
+ * append, and a plan of faults, all from one description. A safety phase with faults, then a healed phase in which the
+ * cluster must serve and all nodes must become equal.
+ */
+import { checkpointPolicy, logOrigin } from '../../../src/verify/log/checkpoint-policy.js';
+import { profiles } from '../../../src/clock/core/profile.js';
+import { RETRY_MAX } from '../../../src/node/proposing/proposals.js';
+import type { CommandResult } from '../../../src/node/proposing/proposals.js';
+import { durNs } from '../../../src/time/types.js';
+import { bornMembership } from '../../../src/node/membership/initial.js';
+import type { Genesis } from '../../../src/verify/genesis.js';
+import { WAN_TIMING } from '../../../src/raft/timing.js';
+import { nodeId } from '../../../src/raft/types.js';
+import type { SessionPeer } from '../../../src/node/node-api.js';
+import { equalBytes } from '../../../src/base/bytes.js';
+import type { OutcomeMessage, SessionResponse } from '../../../src/wire/messages.js';
+import { EXCHANGE_TIMEOUT, Host, Reference } from './clock.js';
+import type { WorldDescription } from './description.js';
+import { describeSeed, WIDE_PACE } from './description.js';
+import { EvidenceCheck } from './evidence.js';
+import { Faults } from './faults.js';
+import { CLUSTER, clientKey, makeGenesis, memberNamed, registrationOf } from './genesis.js';
+import { Invariants, Violation } from './invariants.js';
+import { SimulatedNetwork } from './network.js';
+import { PeerDatagrams } from './peer-datagrams.js';
+import { Prng } from './prng.js';
+import { RecoveryWorld } from './recovery/world.js';
+import { Scheduler } from './scheduler.js';
+import { simulatedSign } from './signatures.js';
+import type { NodeMutation } from './simulated-node.js';
+import { SimulatedNode } from './simulated-node.js';
+import type { Said } from './tsa.js';
+import { PATIENCE, RETRY, SimulatedTsa } from './tsa.js';
+import { Clerk, demandErasures, wrongBodies } from './clerk.js';
+import { Operator } from './operator.js';
+import { Quorums } from './quorums.js';
+import { MS, S } from './units.js';
+import { demand } from './violation.js';
+import { SimulatedWriter } from './writer.js';
+
+const TSA_NAMES = ['honest', 'wrong', 'moody'] as const;
+const LIMIT = 500_000_000n;
+/** A healed cluster has a leader within three of the longest election timeouts. */
+const LEADER_WITHIN = 1800 * MS;
+/**
+ * From healing to a fresh certificate, at worst: a leader; the silent node that holds the TSA's session is left, and a
+ * proposal of the next one is repeated; what was asked before has no certificate to give and is measured anew; an exchange
+ * with the reference that was lost just then costs its time-out and a poll before the measurement is confirmed; the records
+ * reach their nodes and are cosigned.
+ */
+const SERVICE_WITHIN =
+  LEADER_WITHIN +
+  PATIENCE +
+  Number(RETRY_MAX) +
+  RETRY +
+  EXCHANGE_TIMEOUT +
+  2 * Number(profiles.lab.pollNs) +
+  400 * MS;
+/**
+ * Extra time where logs are trimmed: a node whose signature is needed may
+ * need a snapshot first, and may ask a peer for it that is gone for good.
+ */
+const SNAPSHOT_WITHIN = 4.5 * S;
+/**
+ * From healing to all nodes equal, at worst: a node that catches up asks several
+ * peers in turn; a digest is recorded for it and published; a member that was ordered
+ * in begins only then; and the next leader may have to be told of all this once more.
+ */
+const CONVERGES_WITHIN = 10 * S;
+/** Clients go on for this long after all is well: an unstable leader would show. */
+const STEADY = 350 * MS;
+/** Clients stop this long before the end, so that everything under way comes to rest. */
+const REST = 400 * MS;
+/** A world with fewer commits than this lives up to a second longer. */
+const COMMITS = 110;
+/** How often the world looks whether all is well again. */
+const GLANCE = 50 * MS;
+
+export interface WorldResult {
+  readonly description: WorldDescription;
+  readonly violation: Violation | null;
+  readonly digest: string;
+  readonly commits: number;
+  readonly leaderTerms: number;
+  readonly leaderChanges: number;
+  /** Whether somebody led at the end, and was followed by a majority. */
+  readonly leads: boolean;
+  readonly certificates: number;
+  readonly checks: number;
+  readonly simulatedSeconds: number;
+  readonly faults: Readonly<Record<string, number>>;
+  /** What only some worlds do: orders accepted, snapshots installed, linearizable reads answered, logs repaired. */
+  readonly events: Readonly<Record<string, number>>;
+}
+
+export interface WorldSetup {
+  readonly mutation?: NodeMutation;
+  /** Told everything of note: instant in ns, who, what. */
+  readonly trace?: (at: number, who: string, what: string) => void;
+}
+
+export class World {
+  readonly description: WorldDescription;
+  readonly #setup: WorldSetup;
+  readonly #prng: Prng;
+  readonly #scheduler = new Scheduler();
+  readonly #network: SimulatedNetwork;
+  readonly #datagrams: PeerDatagrams;
+  readonly #reference = new Reference(this.#scheduler);
+  readonly #genesis: Genesis;
+  readonly #nodes: SimulatedNode[] = [];
+  readonly #tsas: SimulatedTsa[] = [];
+  readonly #offsets: readonly bigint[];
+  readonly #writers: SimulatedWriter[] = [];
+  readonly #invariants: Invariants;
+  readonly #evidence: EvidenceCheck;
+  readonly #faults: Faults;
+  readonly #quorums: Quorums;
+  readonly #operator: Operator;
+  readonly #clerk: Clerk;
+  #certificates = 0;
+  #reads = 0;
+
+  constructor(description: WorldDescription, setup: WorldSetup = {}) {
+    this.description = description;
+    this.#setup = setup;
+    this.#prng = new Prng(description.seed ^ 0x5eed);
+    const { nodes, spares, loss, duplication, maxDelayMs, wide } = description;
+    // Who comes later stands in the order that brings him, and in nobody's configuration.
+    const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+    this.#network = new SimulatedNetwork(
+      this.#scheduler,
+      this.#prng.fork(),
+      spares > 0 ? names : null,
+      wide ? maxDelayMs * MS : undefined,
+    );
+    this.#network.faults = { ...this.#network.faults, loss, duplication, maxDelay: maxDelayMs * MS };
+    this.#datagrams = new PeerDatagrams(this.#scheduler, this.#network);
+    this.#genesis = makeGenesis(
+      description.nodes,
+      description.confirmBy,
+      description.born,
+      description.approvals,
+    );
+    this.#evidence = new EvidenceCheck(this.#genesis);
+    this.#quorums = new Quorums(this.#nodes, bornMembership(this.#genesis), spares > 0);
+    this.#invariants = new Invariants(this.#quorums);
+    this.#offsets = [BigInt(this.#prng.between(-40, 40)) * 1_000_000n, 2_000_000_000n, -150_000_000n];
+    this.#makeNodes();
+    this.#faults = new Faults({
+      scheduler: this.#scheduler,
+      network: this.#network,
+      nodes: this.#nodes,
+      reference: this.#reference,
+      leader: () => this.#leader(),
+      leaderChanges: () => this.#invariants.leaderChanges,
+      trace: (who, what) => this.#trace(who, what),
+      seed: description.seed,
+      // An order that takes somebody out, once it is given, is carried out whoever is lost meanwhile: then two would be missing.
+      bears: (victim) =>
+        this.description.beyond
+          ? // Where every disk is emptied nobody knows better: such a start is refused by the host (src/host/config/genesis-file.ts).
+            this.#nodes.some((node) => node !== victim && !node.isWiped)
+          : !this.#operator.takesOut && this.#quorums.bears(victim),
+      lost: (victim) => this.#operator.lost(victim),
+    });
+    this.#makeClients();
+    this.#clerk = new Clerk(this.#scheduler, new Prng(description.seed ^ 0xc1e4), this.#nodes);
+    this.#operator = new Operator(
+      {
+        scheduler: this.#scheduler,
+        prng: new Prng(description.seed ^ 0xad),
+        nodes: this.#nodes,
+        leader: () => this.#leader(),
+        bears: (node) => this.#quorums.bears(node),
+        approvals: description.approvals,
+        trace: (who, what) => this.#trace(who, what),
+      },
+      description.orders,
+    );
+  }
+
+  run(): WorldResult {
+    let violation: Violation | null = null;
+    try {
+      this.#live();
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      // An assertion inside the code under test counts as a finding of the same kind.
+      violation =
+        error instanceof Violation ? error : new Violation('Assertion', error.stack ?? error.message);
+      this.#trace('world', violation.message);
+    }
+    return {
+      description: this.description,
+      violation,
+      digest: this.#invariants.digest(),
+      commits: this.#invariants.commits,
+      leaderTerms: this.#invariants.leaderTerms,
+      leaderChanges: this.#invariants.leaderChanges,
+      leads: this.#isLed(),
+      certificates: this.#certificates,
+      checks: this.#invariants.checks,
+      simulatedSeconds: this.#scheduler.now / S,
+      faults: this.#faults.counts(),
+      events: this.#events(),
+    };
+  }
+
+  #events(): Record<string, number> {
+    const counts: Record<string, number> = { ...this.#operator.accepted, ...this.#clerk.accepted };
+    const installs = this.#nodes.reduce((sum, node) => sum + node.installs, 0);
+    const repairs = this.#nodes.reduce((sum, node) => sum + node.repairs, 0);
+    const { peers, reference } = this.#evidence.confirmed;
+    const seen = {
+      snapshot: installs,
+      repair: repairs,
+      read: this.#reads,
+      byPeers: peers,
+      bySample: reference,
+    };
+    for (const [name, count] of Object.entries(seen)) {
+      if (count > 0) counts[name] = count;
+    }
+    return counts;
+  }
+
+  #live(): void {
+    const { faultMs, faults, readEveryMs } = this.description;
+    for (const node of this.#nodes) node.boot();
+    this.#register();
+    for (const tsa of this.#tsas) tsa.start();
+    for (const writer of this.#writers) writer.start();
+    if (this.description.clerk === true) this.#clerk.start();
+    if (readEveryMs > 0) this.#readEvery(readEveryMs * MS);
+    this.#faults.plan(faults);
+    const pace = this.description.wide ? WIDE_PACE : 1;
+    this.#runUntil(faultMs * MS);
+    this.#heal();
+    if (this.description.beyond) {
+      // No service is promised here; that nothing false is said is checked all the while.
+      this.#runUntil(this.#scheduler.now + pace * 2 * LEADER_WITHIN);
+      return;
+    }
+    if (this.#invariants.leaderChanges === 0) this.#deposeTheOnlyLeader(pace);
+    const healAt = this.#scheduler.now;
+    const before = this.#tsas[0]?.certificates ?? 0;
+    // Most worlds are well again long before they must be.
+    this.#runWhile(() => !this.#isLed() || !this.#isServed(before), healAt + pace * LEADER_WITHIN);
+    // A clock that a fault led astray finds that out at its first sample after healing, and may be quarantined only then.
+    this.#operatorsLook();
+    // Whose clock was quarantined may lead only from here on.
+    this.#runWhile(() => !this.#isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
+    this.#demandLeader();
+    const patience = SERVICE_WITHIN + (this.description.trims ? SNAPSHOT_WITHIN : 0);
+    this.#runWhile(() => !this.#isServed(before), healAt + pace * patience);
+    this.#demandService(before);
+    this.#runWhile(() => !this.#isLevel(), healAt + pace * CONVERGES_WITHIN);
+    const term = this.#demandLeader();
+    this.#runUntil(this.#scheduler.now + pace * STEADY);
+    this.#runWhile(() => this.#invariants.commits < COMMITS, this.#scheduler.now + pace * S);
+    for (const writer of this.#writers) writer.stop();
+    for (const tsa of this.#tsas) tsa.stop();
+    this.#runUntil(this.#scheduler.now + pace * REST);
+    // Damage may have gone with the front of a log meanwhile: its node counts again, and may still be fetching records.
+    this.#runWhile(() => !this.#isLevel(), this.#scheduler.now + pace * CONVERGES_WITHIN);
+    demand(
+      this.#invariants.highestTerm === term,
+      'StableLeader',
+      () => `term ${term} ended without a reason`,
+    );
+    this.#runWhile(() => !this.#isEqual(), this.#scheduler.now + pace * S);
+    this.#demandMembers();
+    this.#demandEquality();
+    this.#demandDurability();
+    const isErased = (): boolean => this.#healthy.every((node) => wrongBodies(node).length === 0);
+    this.#runWhile(() => !isErased(), this.#scheduler.now + pace * CONVERGES_WITHIN);
+    demandErasures(this.#healthy);
+  }
+
+  /** In one world of twelve there was no change of leader while the faults lasted: force one. */
+  #deposeTheOnlyLeader(pace: number): void {
+    this.#runWhile(() => !this.#isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
+    const leader = this.#leader();
+    if (leader === undefined) return;
+    this.#faults.depose(leader, (pace * LEADER_WITHIN) / MS);
+    this.#runWhile(() => this.#invariants.leaderChanges === 0, this.#scheduler.now + pace * LEADER_WITHIN);
+  }
+
+  #runWhile(condition: () => boolean, until: number): void {
+    while (condition() && this.#scheduler.now < until) {
+      this.#runUntil(Math.min(until, this.#scheduler.now + GLANCE));
+    }
+  }
+
+  /** Time passes even if nothing happens. */
+  #runUntil(until: number): void {
+    this.#scheduler.after(until - this.#scheduler.now, () => undefined);
+    while (this.#scheduler.step(until));
+  }
+
+  #trace(who: string, what: string): void {
+    this.#setup.trace?.(this.#scheduler.now, who, what);
+  }
+
+  #makeNodes(): void {
+    const { nodes, spares, electionSpreadMs, ratePpb, clockColdMs, trims, confirmBy, wide } =
+      this.description;
+    const members = [
+      ...this.#genesis.members,
+      ...Array.from({ length: spares }, (_, i) => memberNamed(`n${nodes + i + 1}`)),
+    ];
+    const policy = checkpointPolicy({
+      origin: logOrigin(CLUSTER),
+      nodes: members.map(({ id, site, logKey }) => ({ name: id, site, key: logKey })),
+      ...this.#genesis.trust,
+    });
+    const { heartbeat, electionMin } = wide
+      ? WAN_TIMING
+      : { heartbeat: durNs(100n * 1_000_000n), electionMin: durNs(300n * 1_000_000n) };
+    const electionMax = durNs(electionMin + BigInt(electionSpreadMs) * 1_000_000n);
+    const timing = { heartbeat, electionMin, electionMax };
+    for (const [at, member] of members.entries()) {
+      const host = new Host(this.#scheduler, this.#prng.fork(), this.#reference, {
+        ratePpb,
+        coldNs: BigInt(clockColdMs) * 1_000_000n,
+      });
+      const node: SimulatedNode = new SimulatedNode(nodeId(member.id), host, this.#prng.fork(), {
+        scheduler: this.#scheduler,
+        network: this.#network,
+        genesis: this.#genesis,
+        timing,
+        invariants: this.#invariants,
+        // What a log key looks like to whoever verifies.
+        logKey: policy.nodes[at]?.spki ?? member.logKey,
+        issuingKey: member.issuingKey,
+        mutation: this.#setup.mutation ?? {},
+        trace: (who, what) => this.#trace(who, what),
+        ended: (node) => this.#faults.died(node),
+        crashed: (node) => this.#faults.crashed(node),
+        leads: () => undefined,
+        isInLedgers: (index) => this.#quorums.wasMajority(({ disk }) => disk.ledgerReached >= index),
+        // A change must not find a member behind the logs: it could not be attested (docs/testing.md).
+        trailingEntries: !trims ? null : spares > 0 ? 150 : 40,
+        datagrams: confirmBy === 'peers' ? this.#datagrams : null,
+      });
+      node.isCalled = at < nodes;
+      this.#nodes.push(node);
+    }
+  }
+
+  #leader(): SimulatedNode | undefined {
+    let best: SimulatedNode | undefined;
+    for (const node of this.#nodes) {
+      if (node.life.alive && node.role === 'leader' && node.term > (best?.term ?? 0)) best = node;
+    }
+    return best;
+  }
+
+  // --- clients
+
+  /** Linearizable reads, wherever they are asked. */
+  #readEvery(every: number): void {
+    this.#scheduler.after(Math.floor(every * (0.5 + this.#prng.float())), () => {
+      const node = this.#prng.pick(this.#nodes);
+      const { life, raft, id } = node;
+      const floor = this.#invariants.commits;
+      if (raft !== null && node.isServing) {
+        raft.readIndex((result) => {
+          if (!life.alive || result.status !== 'ready') return;
+          this.#reads += 1;
+          this.#invariants.read(id, floor, result.index, raft.status().appliedIndex);
+        });
+      }
+      this.#readEvery(every);
+    });
+  }
+
+  /** The administrator registers the TSAs with whichever node answers, one after the other. */
+  #register(): void {
+    for (const name of TSA_NAMES.slice(0, this.description.tsas)) {
+      const registration = registrationOf(name).command;
+      let at: number | null = null;
+      const attempt = (): void => {
+        at = at === null ? this.#prng.between(0, this.#nodes.length - 1) : (at + 1) % this.#nodes.length;
+        const node = this.#nodes[at];
+        const again = (): void => void this.#scheduler.after(200 * MS, attempt);
+        if (node?.core == null || !node.isServing) {
+          again();
+          return;
+        }
+        let answered = false;
+        node.core.submitSigned(registration, (result) => {
+          answered = true;
+          // A node that is no member any more has nothing to say.
+          const inVain = result.status === 'refused' && result.reason === 'NODE_UNKNOWN';
+          if (result.status === 'unknown' || inVain) again();
+        });
+        // The node may die with the answer.
+        this.#scheduler.after(S, () => {
+          if (!answered) again();
+        });
+      };
+      this.#scheduler.after(500 * MS, attempt);
+    }
+  }
+
+  #makeClients(): void {
+    const { tsas, writers, writeEveryMs, recordsAtOnce, auditEveryMs, lies } = this.description;
+    TSA_NAMES.slice(0, tsas).forEach((name, i) => {
+      const tsa: SimulatedTsa = new SimulatedTsa(
+        this.#scheduler,
+        this.#prng.fork(),
+        {
+          nodes: this.#nodes.length,
+          dial: (node, send, ended) => this.#dial(name, node, send, ended),
+          reference: () => this.#reference.now(),
+          allowance: (node) => this.#nodes[node]?.clock?.allowance() ?? 0n,
+        },
+        { outcome: (outcome, said) => this.#outcome(name, outcome, said) },
+        {
+          name,
+          cluster: this.#genesis.clusterId,
+          lies: name === 'moody' ? lies : 0,
+          interval: auditEveryMs * MS * (i === 0 ? 1 : 2),
+          sign: (message) => simulatedSign(clientKey(name), message),
+        },
+        this.#offsets[i] ?? 0n,
+      );
+      this.#tsas.push(tsa);
+    });
+    for (let name = 1; name <= writers; name += 1) {
+      const door = {
+        nodes: this.#nodes.length,
+        append: (node: number, records: readonly Uint8Array[], done: (result: CommandResult) => void) =>
+          this.#append(node, records, done),
+      };
+      this.#writers.push(
+        new SimulatedWriter(this.#scheduler, this.#prng.fork(), door, name, {
+          every: writeEveryMs * writers * MS,
+          recordsAtOnce,
+        }),
+      );
+    }
+  }
+
+  #append(index: number, records: readonly Uint8Array[], done: (result: CommandResult) => void): boolean {
+    const node = this.#nodes[index];
+    if (node?.core == null || !node.isServing) return false;
+    const { life } = node;
+    node.core.testimony.labAppend(records, (result) => {
+      if (life.alive) done(result);
+    });
+    return true;
+  }
+
+  #outcome(name: string, outcome: OutcomeMessage, said: Said | null): void {
+    this.#trace(name, `is told ${outcome.sequence} ${outcome.verdict} ${outcome.reason}`);
+    this.#invariants.outcome(name, outcome, said, LIMIT);
+    if (outcome.receipt.length === 0) return;
+    this.#certificates += 1;
+    this.#evidence.released(outcome, registrationOf(name).device);
+    demand(
+      said !== null,
+      'CertificateMatches',
+      () => `${name} never signed what outcome ${outcome.sequence} rests on`,
+    );
+  }
+
+  #dial(
+    name: string,
+    index: number,
+    send: (message: SessionResponse) => boolean,
+    ended: () => void,
+  ): SessionPeer | null {
+    const node = this.#nodes[index];
+    if (node?.core == null || !node.isServing) return null;
+    const { life, core } = node;
+    const peer = core.openSession(
+      {
+        identity: `taa://${this.#genesis.clusterId}/client/${name}`,
+        spki: clientKey(name),
+        address: 'simulated',
+      },
+      (message) => life.alive && send(message),
+      () => {
+        if (life.alive) ended();
+      },
+    );
+    // The client notices a dead node by the end of its connection.
+    life.atDeath.push(() => this.#scheduler.after(10 * MS, ended));
+    return {
+      receive: (message) => this.#scheduler.inLife(life, 0, () => peer.receive(message)),
+      closed: () => this.#scheduler.inLife(life, 0, () => peer.closed()),
+    };
+  }
+
+  // --- the healed phase
+
+  #heal(): void {
+    this.#trace('world', 'heals');
+    this.#faults.heal();
+    this.#operator.rest();
+    this.#clerk.rest();
+    // Operators look at the clocks that wait for them, and at the TSA whose time the reference has left.
+    this.#operatorsLook();
+    const honest = this.#tsas[0];
+    if (honest !== undefined) honest.offset = (this.#offsets[0] ?? 0n) + this.#reference.stepped;
+  }
+
+  #operatorsLook(): void {
+    for (const node of this.#nodes) node.clock?.release();
+  }
+
+  /** The members that can take part. */
+  get #healthy(): readonly SimulatedNode[] {
+    const members = this.#leader()?.core?.authority.membership().current.members;
+    const isMember = ({ id, isGone }: SimulatedNode): boolean =>
+      !isGone && (members === undefined || members.some((member) => member.id === id));
+    return this.#nodes.filter((node) => node.isCalled && !node.isLost && isMember(node));
+  }
+
+  /** A quorum follows one leader. */
+  #isLed(): boolean {
+    const leader = this.#leader();
+    return (
+      leader !== undefined && this.#quorums.isMajority((node) => node.raft?.status().leader === leader.id)
+    );
+  }
+
+  /** @returns the leader's term */
+  #demandLeader(): number {
+    const leader = this.#leader();
+    demand(leader !== undefined && this.#isLed(), 'LeaderAfterHealing', () => {
+      const followers = this.#nodes.filter((node) => node.raft?.status().leader === leader?.id);
+      return `${String(leader?.id)} is followed by ${followers.map(({ id }) => id).join(', ')}`;
+    });
+    return leader?.term ?? 0;
+  }
+
+  /** Everyone has caught up, and what was ordered is in force. */
+  #isLevel(): boolean {
+    if (this.description.orders.length > 0 && !this.#operator.isSettled) return false;
+    const { commits } = this.#invariants;
+    const leader = this.#leader();
+    return (
+      this.#isLed() &&
+      this.#healthy.every(
+        ({ raft, core, suspect, isStopping }) =>
+          raft !== null &&
+          suspect === null &&
+          // It hands its leadership over.
+          !isStopping &&
+          raft.status().leader === leader?.id &&
+          raft.status().appliedIndex + 20 >= commits &&
+          core?.catchUp.ledgerComplete === true,
+      )
+    );
+  }
+
+  /** All logs end alike: nothing is under way. */
+  #isEqual(): boolean {
+    const { commits } = this.#invariants;
+    return this.#healthy.every(
+      ({ disk, raft }) => disk.durableEntries.length === commits && raft?.status().appliedIndex === commits,
+    );
+  }
+
+  /** JointIsLeft, OrdersComeIntoForce, WipedIsRefused. */
+  #demandMembers(): void {
+    const raft = this.#leader()?.raft;
+    if (raft == null || this.description.spares === 0) return;
+    const { membership, committed } = raft.membership();
+    demand(
+      committed &&
+        membership.outgoing === null &&
+        membership.learners.every(({ kind }) => kind === 'standby'),
+      'JointIsLeft',
+      () => `a change of the members is unfinished`,
+    );
+    demand(this.#operator.isSettled, 'OrdersComeIntoForce', () => 'an order has had no consequence');
+    const members = this.#leader()?.core?.authority.membership().current.members ?? [];
+    // Who was replaced meanwhile is told something else, and takes its leave.
+    for (const node of this.#nodes.filter(({ id }) => members.some((member) => member.id === id))) {
+      demand(!node.isWiped || !node.life.alive, 'WipedIsRefused', () => `${node.id} runs on an emptied disk`);
+    }
+  }
+
+  #isServed(before: number): boolean {
+    const [honest] = this.#tsas;
+    return honest === undefined || honest.certificates > before;
+  }
+
+  /** Liveness: a healed cluster certifies the honest TSA again, and the wrong one never. */
+  #demandService(before: number): void {
+    const wrong = this.#tsas[1];
+    demand(this.#isServed(before), 'ServiceAfterHealing', () => 'the honest TSA got no certificate');
+    demand(wrong === undefined || wrong.certificates === 0, 'WrongClockCertified', () => 'the wrong TSA');
+  }
+
+  /** All nodes have the same log, have applied it, and hold the same tree and state. */
+  #demandEquality(): void {
+    const [first, ...others] = this.#healthy.flatMap(({ id, core, disk }) =>
+      core === null ? [] : [{ id, core, disk }],
+    );
+    demand(
+      first !== undefined && others.length === this.#healthy.length - 1,
+      'EveryoneReturns',
+      () => `${others.length + 1} of ${this.#healthy.length} nodes run`,
+    );
+    if (first === undefined) return;
+    for (const { id, disk } of [first, ...others])
+      demand(disk.isLedgerWhole, 'LedgerIsWhole', () => `the ledger of ${id} lacks records`);
+    const applied = first.core.raft.status().appliedIndex;
+    demand(applied === this.#invariants.commits, 'EqualAtTheEnd', () => `${first.id} applied ${applied}`);
+    const head = first.core.ledger.head();
+    const state = first.core.authority.snapshot();
+    for (const { id, core, disk } of others) {
+      const their = core.ledger.head();
+      const status = core.raft.status();
+      demand(
+        status.appliedIndex === applied && disk.durableEntries.length === first.disk.durableEntries.length,
+        'EqualAtTheEnd',
+        () => `${id} applied ${status.appliedIndex} of ${disk.durableEntries.length}, ${first.id} ${applied}`,
+      );
+      demand(
+        their.size === head.size && equalBytes(their.root, head.root),
+        'EqualAtTheEnd',
+        () => `${id} has another tree than ${first.id} at ${their.size} and ${head.size}`,
+      );
+      demand(
+        equalBytes(core.authority.snapshot(), state),
+        'EqualAtTheEnd',
+        () => `${id} and ${first.id} hold different states`,
+      );
+    }
+  }
+
+  /** What was acknowledged is in the log where the answer said. */
+  #demandDurability(): void {
+    for (const writer of this.#writers) {
+      for (const { record, raftIndex } of writer.acknowledged) {
+        const payload = this.#invariants.committedPayload(raftIndex);
+        demand(
+          payload !== undefined && contains(payload, record),
+          'AcknowledgedIsDurable',
+          () => `the record acknowledged at ${raftIndex} is not there`,
+        );
+      }
+    }
+  }
+}
+
+function contains(payload: Uint8Array, record: Uint8Array): boolean {
+  for (let at = 0; at + record.length <= payload.length; at += 1) {
+    if (equalBytes(payload.subarray(at, at + record.length), record)) return true;
+  }
+  return false;
+}
+
+export function runWorld(description: WorldDescription, setup: WorldSetup = {}): WorldResult {
+  return (
+    description.restores === undefined ? new World(description, setup) : new RecoveryWorld(description, setup)
+  ).run();
+}
+
+export const runSeed = (seed: number, setup: WorldSetup = {}): WorldResult =>
+  runWorld(describeSeed(seed), setup);

@@ -1,0 +1,47 @@
+/** Commands of the documents, run as written: `taactl` and `taad` are the programs of this build, the shell is bash. */
+
+import { spawnSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const root = join(import.meta.dirname, '../../../..');
+
+/** What a block needs: the programs alone, an installation's rights, or OpenSSL and the certificate of test/fixtures. */
+export const marks = ['run', 'run-as-root', 'run-with-openssl'] as const;
+
+/** The blocks marked `sh run`, or as `mark` says, in order. */
+export function runnableBlocks(document: string, mark: (typeof marks)[number] = 'run'): readonly string[] {
+  const text = readFileSync(join(root, 'docs', document), 'utf8');
+  return [...text.matchAll(/```sh (\S+)\n([\s\S]*?)```/g)]
+    .filter(([, marked]) => marked === mark)
+    .map(([, , block = '']) => block);
+}
+
+export interface ScriptResult {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+export function runInShell(
+  script: string,
+  directory: string,
+  environment: Readonly<Record<string, string>> = {},
+): ScriptResult {
+  const bin = join(directory, '.bin');
+  mkdirSync(bin, { recursive: true });
+  for (const program of ['taactl', 'taad']) {
+    const path = join(bin, program);
+    writeFileSync(
+      path,
+      `#!/bin/sh\nexec "${process.execPath}" "${join(root, 'dist', 'cmd', program)}.js" "$@"\n`,
+    );
+    chmodSync(path, 0o755);
+  }
+  const { status, stdout, stderr } = spawnSync('bash', ['-euo', 'pipefail', '-c', script], {
+    cwd: directory,
+    encoding: 'utf8',
+    env: { ...process.env, HOME: directory, PATH: `${bin}:${process.env['PATH'] ?? ''}`, ...environment },
+  });
+  return { code: status, out: stdout, err: stderr };
+}

@@ -1,0 +1,36 @@
+/** One taactl command line, run in this process: what it printed and how it ended. */
+
+import { runTaactl } from '../../../cmd/taactl/program.js';
+
+export interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+  /** The JSON document on standard output. */
+  readonly json: () => Record<string, unknown>;
+}
+
+export async function taactl(
+  args: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+  interrupted: AbortSignal = new AbortController().signal,
+  run = runTaactl,
+): Promise<Ran> {
+  let out = '';
+  let err = '';
+  const code = await run(
+    { arguments: args, version: '0.0.0-test' },
+    {
+      stdout: { write: (text) => (out += text) },
+      stderr: { write: (text) => (err += text) },
+      // Nobody's own context file plays a part, and no text is broken across lines unless a test asks for it.
+      environment: { HOME: '/nonexistent', TAACTL_COLUMNS: '1000', ...environment },
+      interrupted: () => interrupted,
+    },
+  );
+  return { code, out, err, json: () => JSON.parse(out) as Record<string, unknown> };
+}
+
+/** An operator's mistake never shows a stack, and the message is one line. */
+export const isOneSentence = (text: string): boolean =>
+  /^taactl: [^\n]+\n$/.test(text) && !/\n\s+at /.test(text);

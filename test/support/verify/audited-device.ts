@@ -1,0 +1,271 @@
+/**
+ * A device that is audited for days, in a log with real signatures: audits pass and fail, it is stopped and released, and
+ * evidence is taken from the log as from a running node.
+ */
+
+import type { Order } from '../../../src/authority/orders/index.js';
+import type { MeasurementFacts } from '../../../src/authority/model.js';
+import type { BracketSource } from '../../../src/auditor/evidence/bracket.js';
+import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
+import { birthAuthority } from '../../../src/authority/authority.js';
+import { activeStaff } from '../../../src/authority/orders/release-held.js';
+import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
+import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../../src/verify/members/recovery.js';
+import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
+import { durNs, taiNs, type TaiInterval } from '../../../src/time/types.js';
+import { concat } from '../../../src/base/bytes.js';
+import {
+  checkpointText,
+  cosignatureLine,
+  cosignatureMessage,
+  plainLine,
+  plainMessage,
+} from '../../../src/verify/log/checkpoint.js';
+import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
+import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
+import { sha256 } from '../../../src/base/crypto.js';
+import { formatNote } from '../../../src/verify/log/note.js';
+import { encodeUnits } from '../../../src/verify/moment/units.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { signGenesis } from './genesis-fixture.js';
+import { NaiveTree } from '../audit/naive-tree.js';
+import { MS, S, clusterId, directoryOf, factsOf, sessionId, signedFacts } from '../authority/cluster.js';
+import { keyedCluster } from '../authority/keyed-cluster.js';
+
+export const DAY = 86_400n * S;
+export const LEASE = 180n * S;
+
+export class AuditedDevice {
+  readonly #keyed: ReturnType<typeof keyedCluster>;
+  readonly name = 'tsa1';
+  readonly key = softwareSigner(generateKey('ecdsa-p256'));
+  readonly device: string;
+  #request = 0;
+  #session = 'first';
+  read = 0;
+  /** As its auditors know it. */
+  taiMinusUtc = 37;
+
+  constructor(version = 6, lease = LEASE) {
+    this.#keyed = keyedCluster(version);
+    const identity = `taa://${clusterId}/client/${this.name}`;
+    const { spki } = this.key;
+    this.order({
+      command: 'registerClient',
+      subscriber: 's-1',
+      identity,
+      spki,
+      policy: { lease: durNs(lease) },
+      details: null,
+    });
+    this.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  }
+
+  get genesis() {
+    return this.#keyed.genesis;
+  }
+
+  /** The genesis as a file. */
+  get genesisFile(): Uint8Array {
+    return signGenesis(this.#keyed.genesis, this.#keyed.fixture.base.admin);
+  }
+
+  /** The keys and the CA behind the genesis. */
+  get base() {
+    return this.#keyed.fixture.base;
+  }
+
+  get cluster() {
+    return this.#keyed.cluster;
+  }
+
+  get trust() {
+    return trustOfGenesis(this.#keyed.genesis);
+  }
+
+  order(act: Order): void {
+    this.#keyed.order(act);
+  }
+
+  /** A node that cannot commit carries this order out now. @returns records it, once the node can */
+  stopUnrecorded(reason: string, knowsTime = true): () => void {
+    const order = this.#keyed.signed({ command: 'stopClient', device: this.device, reason });
+    const now = taiNs(this.cluster.now);
+    const never = { earliest: taiNs(-(1n << 62n)), latest: taiNs(1n << 62n) };
+    return () => {
+      const step = this.cluster.propose('n2', order, knowsTime ? { earliest: now, latest: now } : never);
+      if (!step.accepted) throw new Error(step.reason);
+    };
+  }
+
+  wait(time: bigint): void {
+    this.cluster.now += time;
+  }
+
+  restartProgram(): void {
+    this.#session = `after ${this.cluster.now}`;
+  }
+
+  /** @param offset of its clock; from half a second on the audit fails @param certifiedAfter how long its certificate takes @returns when it was measured */
+  audit(offset = 0n, certifiedAfter = 0n): bigint {
+    const { cluster, device } = this;
+    const measured = cluster.now;
+    const step = cluster.measure('n1', this.#facts(offset));
+    if (!step.accepted) throw new Error(step.reason);
+    const sequence = cluster.authority.device(device)?.lastSequence ?? 0;
+    this.wait(certifiedAfter);
+    if (cluster.audit(device, sequence).outcome === null) this.#certify(sequence);
+    return measured;
+  }
+
+  /** One that decides nothing: it is given up. */
+  voidedAudit(): void {
+    const { cluster, device } = this;
+    cluster.measure('n1', this.#facts(0n));
+    const sequence = cluster.authority.device(device)?.lastSequence ?? 0;
+    cluster.propose('n1', { kind: 'void', device, sequence, reason: 'SIGNING_FAILED' });
+  }
+
+  units(certificates: readonly Uint8Array[]): void {
+    const { cluster, device } = this;
+    const body = encodeUnits(certificates);
+    const salt = cluster.random.bytes(16);
+    const details = sha256(concat([salt, body]));
+    const replaces = cluster.authority.device(device)?.standing?.units ?? null;
+    this.#keyed.order({ command: 'registerUnits', device, replaces, details }, { body, bodySalt: salt });
+  }
+
+  /** The doubts file that a node would give now. It needs state machine version 7. */
+  async doubtsFile(device = this.device): Promise<Uint8Array> {
+    const { cluster } = this;
+    cluster.propose('n1', { kind: 'doubtRoot' });
+    const log = { ...this.log(), authority: cluster.authority, published: cluster.leaves.length };
+    const fetched = await doubtsFileFromLog(log, device);
+    if (!fetched.ok) throw new Error(fetched.message);
+    return fetched.file;
+  }
+
+  /** Take it before any change of the members. @returns puts the log back to where it is now */
+  backup(): () => void {
+    const { cluster } = this;
+    const [steps, now] = [[...cluster.steps], cluster.now];
+    return () => {
+      const { authority, leaves } = birthAuthority(cluster.genesis, cluster.deps);
+      Object.assign(cluster, { authority, leaves: [...leaves], index: 0, steps: [] });
+      for (const { time, payload } of steps) {
+        cluster.now = time;
+        cluster.applyPayload(payload);
+      }
+      cluster.now = now;
+    };
+  }
+
+  /** All is lost but the log of n1 as it is now. After `downtime`, n1 goes on, n4 joins it, and people release the device. */
+  recover(downtime: bigint): void {
+    const { cluster, fixture, attest } = this.#keyed;
+    cluster.configure(['n1', 'n2', 'n3']);
+    const at = taiNs(cluster.now + downtime);
+    const statement = encodeRecoveryOrder(
+      { cluster: clusterId, nonce: cluster.random.bytes(16), expires: taiNs(at + DAY) },
+      {
+        command: 'recoverCluster',
+        node: 'n1',
+        incarnation: directoryOf('n1'),
+        lastIndex: cluster.index,
+        lastTerm: 1,
+        reason: 'fire',
+      },
+    );
+    const signatures = ['n1', 'n2'].map((node) => ({
+      node,
+      signature: fixture.log.get(node)?.signNow(recoveryToBeSigned(statement)) ?? new Uint8Array(0),
+    }));
+    const file = encodeRecovery({ order: fixture.sign(statement), signatures });
+    const step = cluster.propose('n1', { kind: 'recovery', file, at });
+    if (!step.accepted) throw new Error(step.reason);
+    cluster.now = at;
+    cluster.configure(['n1']);
+    attest(['n1']);
+    this.order({ command: 'addNode', member: fixture.n4 });
+    cluster.configure(['n1', 'n4']);
+    attest(['n1', 'n4']);
+    const staff = activeStaff(cluster.authority.people());
+    this.order({ command: 'releaseHeld', recoveredAt: at, devices: [this.device], staff, reason: 'checked' });
+  }
+
+  /** The log as it is now, under a checkpoint that was stamped now. */
+  log(): BracketSource {
+    const tree = new NaiveTree();
+    for (const leaf of this.cluster.leaves) tree.push(leaf);
+    const size = tree.leaves.length;
+    const note = this.#note(size, tree.root(size));
+    const bodies = this.cluster.steps.flatMap((step) => step.bodies);
+    const steps = this.cluster.authority.membershipSteps(size);
+    const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+    const count = (): void => void (this.read += 1);
+    return {
+      checkpoint: () => Promise.resolve({ note, size, members }),
+      size: () => Promise.resolve(size),
+      leaves: async function* (start, end) {
+        for (let index = start; index < end; index++) {
+          count();
+          yield await Promise.resolve({ index, leaf: tree.leaves[index] as Uint8Array });
+        }
+      },
+      inclusionProof: (index, of) =>
+        Promise.resolve({ leaf: tree.leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),
+      body: (hash) => {
+        const found = bodies.find((body) => Buffer.from(body.hash).equals(hash));
+        return found === undefined
+          ? Promise.reject(new RpcError('NOT_FOUND'))
+          : Promise.resolve({ salt: found.salt, body: found.bytes });
+      },
+    };
+  }
+
+  #facts(offset: bigint): MeasurementFacts {
+    const { cluster, device, name } = this;
+    const facts = factsOf(device, name, ++this.#request, 0n);
+    const t1 = cluster.now - 20n * MS;
+    const at = (time: bigint) => taiNs(time);
+    const samples = [
+      { t1: at(t1), t2: at(t1 + MS + offset), t3: at(t1 + MS + offset), t4: at(t1 + 2n * MS) },
+    ];
+    const { taiMinusUtc } = this;
+    return signedFacts({ ...facts, taiMinusUtc, session: sessionId(this.#session), samples }, (message) =>
+      this.key.signNow(message),
+    );
+  }
+
+  #certify(sequence: number): void {
+    const { cluster, device } = this;
+    cluster.confirm(cluster.audit(device, sequence));
+    const audit = cluster.audit(device, sequence);
+    const message = cluster.authority.toBeSigned(audit) ?? new Uint8Array(0);
+    const signature = this.#keyed.fixture.issuing.get('n1')?.signNow(message) ?? new Uint8Array(0);
+    const der = cluster.authority.assemble(audit, signature);
+    const issued = cluster.propose('n1', { kind: 'issue', device, sequence, der });
+    if (!issued.accepted) throw new Error(issued.reason);
+  }
+
+  #note(size: number, root: Uint8Array): Uint8Array {
+    const policy = this.cluster.authority.checkpointPolicy(size);
+    const checkpoint = { origin: policy.origin, size, root, membership: policy.membership };
+    const seconds = Number(this.cluster.now / S) - 37;
+    const sign = (name: string, message: Uint8Array): Uint8Array =>
+      this.#keyed.fixture.log.get(name)?.signNow(message) ?? new Uint8Array(64);
+    return formatNote({
+      text: checkpointText(checkpoint),
+      signatures: nodesOf(policy)
+        .filter(({ name }) => name !== 'n3')
+        .flatMap((node) => [
+          plainLine(policy, node, sign(node.name, plainMessage(checkpoint))),
+          cosignatureLine(node, seconds, sign(node.name, cosignatureMessage(checkpoint, seconds))),
+        ]),
+    });
+  }
+}
+
+export const instant = (time: bigint): { readonly at: TaiInterval } => ({
+  at: { earliest: taiNs(time), latest: taiNs(time) },
+});

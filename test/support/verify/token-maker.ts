@@ -1,0 +1,109 @@
+/** Makes time-stamp tokens and unit certificates with any key and algorithm, and writes them again as streaming encoders do. */
+
+import { constants, createHash, sign, type KeyObject, createPublicKey } from 'node:crypto';
+import { bytesOf, concat } from '../../../src/base/bytes.js';
+import * as der from '../../../src/base/der.js';
+import { DerReader, explicit, integer, octetString, oid, sequence, setOf, Tag } from '../../../src/base/der.js';
+import { oids } from '../../../src/base/oids.js';
+
+const hashIds = { ...oids, sha1: '1.3.14.3.2.26' };
+const NAME = sequence(setOf(sequence(oid(oids.commonName), der.utf8String('Test TSU'))));
+const SERIAL = integer(7);
+const KEY_ID = octetString(bytesOf('twenty bytes of name'));
+
+const time = (text: string): Uint8Array => der.encode(Tag.generalizedTime, bytesOf(text));
+
+/** Its own signature is empty: whoever registers a unit vouches for it. */
+export function unitCertificate(key: KeyObject): Uint8Array {
+  const algorithm = sequence(oid(oids.ecdsaSha256));
+  const validity = sequence(der.encode(Tag.utcTime, bytesOf('200101000000Z')), time('20600101000000Z'));
+  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
+  const extensions = explicit(3, sequence(sequence(oid(oids.subjectKeyIdentifier), octetString(KEY_ID))));
+  const tbs = sequence(explicit(0, integer(2)), SERIAL, algorithm, NAME, validity, NAME, spki, extensions);
+  return sequence(tbs, algorithm, der.bitString(new Uint8Array(0)));
+}
+
+export interface TokenOptions {
+  readonly hash?: 'sha1' | 'sha256' | 'sha384' | 'sha512';
+  readonly pssSaltBytes?: number;
+  readonly maskHash?: 'sha1' | 'sha256';
+  readonly genTime?: string;
+  /** The encoded INTEGER. */
+  readonly serial?: Uint8Array;
+  readonly contentType?: string;
+  readonly withoutCertificate?: boolean;
+  readonly byKeyId?: boolean;
+}
+
+export function makeToken(key: KeyObject, options: TokenOptions = {}): Uint8Array {
+  const { hash = 'sha256', genTime = '20261223000626Z', serial = integer(1), pssSaltBytes } = options;
+  const contentType = oid(options.contentType ?? oids.timeStampToken);
+  const imprint = sequence(sequence(oid(oids.sha256)), octetString(new Uint8Array(32)));
+  const info = sequence(integer(1), oid('1.2.3'), imprint, serial, time(genTime));
+  const attributes = setOf(
+    sequence(oid(oids.contentType), setOf(contentType)),
+    sequence(oid(oids.messageDigest), setOf(octetString(createHash(hash).update(info).digest()))),
+  );
+  const pss =
+    pssSaltBytes === undefined ? {} : { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
+  const signerInfo = sequence(
+    integer(1),
+    options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, SERIAL),
+    sequence(oid(hashIds[hash])),
+    der.retag(der.context(0, true), attributes),
+    signatureAlgorithm(key, options),
+    octetString(sign(hash, attributes, { key, ...pss })),
+  );
+  const signedData = sequence(
+    integer(3),
+    setOf(sequence(oid(hashIds[hash]))),
+    sequence(contentType, explicit(0, octetString(info))),
+    ...(options.withoutCertificate === true ? [] : [explicit(0, unitCertificate(key))]),
+    setOf(signerInfo),
+  );
+  return sequence(oid(oids.signedData), explicit(0, signedData));
+}
+
+function signatureAlgorithm(
+  key: KeyObject,
+  { hash = 'sha256', maskHash, pssSaltBytes }: TokenOptions,
+): Uint8Array {
+  if (pssSaltBytes === undefined)
+    return sequence(oid(key.asymmetricKeyType === 'ec' ? oids.ecPublicKey : oids.rsaEncryption));
+  const mask = sequence(oid('1.2.840.113549.1.1.8'), sequence(oid(hashIds[maskHash ?? hash])));
+  const salt = pssSaltBytes === 20 ? [] : [explicit(2, integer(pssSaltBytes))];
+  const parameters = sequence(explicit(0, sequence(oid(hashIds[hash]))), explicit(1, mask), ...salt);
+  return sequence(oid('1.2.840.113549.1.1.10'), parameters);
+}
+
+export const indefinite = (tag: number, ...parts: readonly Uint8Array[]): Uint8Array =>
+  concat([Uint8Array.of(tag, 0x80), ...parts, Uint8Array.of(0, 0)]);
+
+const paddedLength = (tag: number, content: Uint8Array): Uint8Array =>
+  concat([Uint8Array.of(tag, 0x84, 0, 0, content.length >> 8, content.length & 0xff), content]);
+
+/**
+ * A bare token in BER: its octet strings in nested segments, its other lengths indefinite or padded. Certificates, names and signed
+ * attributes stay DER.
+ */
+export function inBer(token: Uint8Array, lengths: 'indefinite' | 'padded'): Uint8Array {
+  const wrap = (tag: number, parts: readonly Uint8Array[]): Uint8Array =>
+    lengths === 'indefinite' ? indefinite(tag, ...parts) : paddedLength(tag, concat(parts));
+  /** @param path the tags from the outermost element down */
+  const rewrite = ({ tag, content, bytes }: der.DerElement, path: string): Uint8Array => {
+    if (tag === Tag.octetString)
+      return wrap(0x24, [
+        octetString(content.subarray(0, 9)),
+        wrap(0x24, [octetString(content.subarray(9))]),
+      ]);
+    const staysDer = ['30 a0 30 a0 30', '30 a0 30 31 30 30 30', '30 a0 30 31 30 a0'].includes(path);
+    if ((tag & 0x20) === 0 || staysDer) return bytes;
+    const parts: Uint8Array[] = [];
+    for (const reader = new DerReader(content); !reader.done;) {
+      const element = reader.any();
+      parts.push(rewrite(element, `${path} ${element.tag.toString(16)}`));
+    }
+    return wrap(tag, parts);
+  };
+  return rewrite(new DerReader(token).any(), '30');
+}
