@@ -31,7 +31,14 @@ export default defineConfig(
   {
     files: ['**/*.js'],
     languageOptions: {
-      globals: { process: 'readonly', console: 'readonly', performance: 'readonly', setInterval: 'readonly', clearInterval: 'readonly', URL: 'readonly' },
+      globals: {
+        process: 'readonly',
+        console: 'readonly',
+        performance: 'readonly',
+        setInterval: 'readonly',
+        clearInterval: 'readonly',
+        URL: 'readonly',
+      },
     },
   },
   {
@@ -42,7 +49,8 @@ export default defineConfig(
         'error',
         {
           selector: 'AwaitExpression:not(:function AwaitExpression, IfStatement AwaitExpression)',
-          message: 'test files share processes, and ava refuses the tests that are declared after a top-level await',
+          message:
+            'test files share processes, and ava refuses the tests that are declared after a top-level await',
         },
       ],
     },

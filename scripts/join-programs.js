@@ -145,7 +145,10 @@ async function joinTaactl(outfile) {
 }
 
 /** Every start of a node waits for these. */
-const workers = [join('dist', 'src', 'clock', 'worker.js'), join('dist', 'src', 'host', 'backends', 'history-worker.js')];
+const workers = [
+  join('dist', 'src', 'clock', 'worker.js'),
+  join('dist', 'src', 'host', 'backends', 'history-worker.js'),
+];
 
 /** Lines and names stay: people read the stack of a fault in the journal. */
 const joinTaad = (outdir, options) =>

@@ -40,7 +40,14 @@ import type { Audit, Device, Judgement, MeasurementFacts } from './model.js';
 import { recoveriesIn, unenforcedRecovery } from './recovery/history.js';
 import { noticeNumber } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal, type RefusalReason } from './refusals.js';
-import { areSealedBy, isSealedBy, isSealedLately, needsSeal, openTogether, type Together } from './commands/seal.js';
+import {
+  areSealedBy,
+  isSealedBy,
+  isSealedLately,
+  needsSeal,
+  openTogether,
+  type Together,
+} from './commands/seal.js';
 import { orderedStop } from './approval/signed-orders.js';
 import { decodeState, encodeState } from './state-image.js';
 import { newerVersion } from './errors.js';

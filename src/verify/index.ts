@@ -106,7 +106,14 @@ export {
   verifyConsistency,
   verifyInclusion,
 } from './log/merkle.js';
-export { NoteError, formatNote, parseNote, parseVerifierKey, type Note, type NoteSignature } from './log/note.js';
+export {
+  NoteError,
+  formatNote,
+  parseNote,
+  parseVerifierKey,
+  type Note,
+  type NoteSignature,
+} from './log/note.js';
 export { formatTlogProof, parseTlogProof, type TlogProof } from './log/tlog-proof.js';
 
 // The members and how they changed, followed from the genesis by signed orders and attesting checkpoints.

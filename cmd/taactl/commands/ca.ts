@@ -4,7 +4,12 @@ import { peopleOfGenesis } from '../../../src/verify/members/people.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { posixLabel } from '../../../src/base/calendar.js';
 import { isClusterId, isIdentityName, roles } from '../../../src/verify/identity.js';
-import { isNodeName, MAX_VOTERS, membershipOfGenesis, survival } from '../../../src/verify/members/membership.js';
+import {
+  isNodeName,
+  MAX_VOTERS,
+  membershipOfGenesis,
+  survival,
+} from '../../../src/verify/members/membership.js';
 import { parseCertificate } from '../../../src/base/x509.js';
 import { endsInNumber } from '../../../src/wire/host-port.js';
 import { warnWithoutSpare } from '../order/approvers.js';

@@ -4,7 +4,13 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { ALONE, isUnconfirmed, mayApprove, signaturesNeeded, type Question } from '../../authority/approval/approvals.js';
+import {
+  ALONE,
+  isUnconfirmed,
+  mayApprove,
+  signaturesNeeded,
+  type Question,
+} from '../../authority/approval/approvals.js';
 import type { Approvals } from '../../authority/model.js';
 import { endedBy, questionOf, type Order } from '../../authority/orders/index.js';
 import type { Vote } from '../../authority/orders/kind.js';

@@ -71,12 +71,7 @@ export function laterFindings(
   { fetched, inLog }: CurrentDoubts,
   trust: BundleTrust,
 ): Findings {
-  const file = newestDoubts(
-    fetched.ok ? [fetched.file] : [],
-    statement.audited.device,
-    trust,
-    nodeVerifier,
-  );
+  const file = newestDoubts(fetched.ok ? [fetched.file] : [], statement.audited.device, trust, nodeVerifier);
   if (file?.ok === false) throw new ProofError(file.message);
   return findingsOfCertificate({ file, inLog }, statement, 0);
 }

@@ -3,7 +3,14 @@
  * or while nodes are still preparing theirs, the log is read.
  */
 
-import { factIn, instantOf, resultOf, rowsOf, type AuditFact, type AuditRow } from '../../history/audit-row.js';
+import {
+  factIn,
+  instantOf,
+  resultOf,
+  rowsOf,
+  type AuditFact,
+  type AuditRow,
+} from '../../history/audit-row.js';
 import type { Period } from '../../history/stretch.js';
 import { isAbout, subjectOf, type RecordFilter } from '../../history/subject.js';
 import type { LogReader } from '../../operator/log-reader.js';

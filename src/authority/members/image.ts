@@ -7,7 +7,12 @@ import { MAX_STEP_PEOPLE, membershipAfter, recoveryOf } from '../../verify/membe
 import { memberBody, readMember } from '../../verify/members/membership-orders.js';
 import { MAX_MEMBERS, MAX_MEMBERSHIP_VERSION, type Membership } from '../../verify/members/membership.js';
 import { readSignedOrder, type SignedOrder } from '../../verify/orders.js';
-import { MAX_FORMER_KEYS, MAX_PEOPLE, MAX_SUBSCRIBER_PEOPLE, type Person } from '../../verify/members/people.js';
+import {
+  MAX_FORMER_KEYS,
+  MAX_PEOPLE,
+  MAX_SUBSCRIBER_PEOPLE,
+  type Person,
+} from '../../verify/members/people.js';
 import { readSignatures, signaturesBody, type MemberSignature } from '../../verify/members/recovery.js';
 import { malformedState } from '../errors.js';
 import { asMap, orNull, readMapOf } from '../image-reading.js';

@@ -5,7 +5,12 @@
  */
 
 import type { CborObject } from '../../base/cbor.js';
-import { holdsOnly, possibleMeasurers, readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import {
+  holdsOnly,
+  possibleMeasurers,
+  readCheckpoint,
+  verifyCheckpoint,
+} from '../../verify/log/checkpoint.js';
 import {
   isVoter,
   memberOf,

@@ -7,7 +7,13 @@
 import type { Genesis } from '../../verify/genesis.js';
 import { MAX_STEP_PEOPLE } from '../../verify/members/membership-chain.js';
 import type { SignedOrder } from '../../verify/orders.js';
-import { changePeople, peopleOfGenesis, personNamed, unconfirmed, type People } from '../../verify/members/people.js';
+import {
+  changePeople,
+  peopleOfGenesis,
+  personNamed,
+  unconfirmed,
+  type People,
+} from '../../verify/members/people.js';
 import type { PersonOrder } from '../../verify/members/person-orders.js';
 import { isUnconfirmed } from '../approval/approvals.js';
 import type { Given } from '../orders/kind.js';

@@ -6,7 +6,13 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import { DOUBTS_VERSION, type KeyUses } from '../../verify/doubts/causes.js';
 import { optional, orderFormat, orNull, reason, spki, type Field } from '../../verify/order-fields.js';
-import { canPublish, majorityOf, votersOf, type Member, type Membership } from '../../verify/members/membership.js';
+import {
+  canPublish,
+  majorityOf,
+  votersOf,
+  type Member,
+  type Membership,
+} from '../../verify/members/membership.js';
 import { personWith } from '../../verify/members/people.js';
 import { noteDoubts } from '../doubts.js';
 import { viewOf } from '../members/members.js';

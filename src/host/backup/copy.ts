@@ -7,7 +7,14 @@ import { join } from 'node:path';
 import { checkBody } from '../../audit/fill.js';
 import type { Ledger } from '../../audit/ledger.js';
 import { wrongLeaf } from '../../audit/tile-reader.js';
-import { decodeBundle, encodeBundle, entriesPath, TILE_WIDTH, tilePath, tilesWith } from '../../audit/tiles.js';
+import {
+  decodeBundle,
+  encodeBundle,
+  entriesPath,
+  TILE_WIDTH,
+  tilePath,
+  tilesWith,
+} from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import {

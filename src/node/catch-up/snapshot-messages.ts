@@ -4,7 +4,12 @@
  */
 
 import { logIndex, term as asTerm, type Entry } from '../../raft/types.js';
-import { hashes, publicationBody, readPublication, type PublicationProof } from '../../audit/kept-snapshot.js';
+import {
+  hashes,
+  publicationBody,
+  readPublication,
+  type PublicationProof,
+} from '../../audit/kept-snapshot.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { orNull, asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
 import { encode, type CborLimits, type CborObject } from '../../base/cbor.js';

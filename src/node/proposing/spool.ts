@@ -11,7 +11,12 @@
  * nonce answers for it.
  */
 
-import { decodeCommand, encodeCommand, type Command, type Happened } from '../../authority/commands/commands.js';
+import {
+  decodeCommand,
+  encodeCommand,
+  type Command,
+  type Happened,
+} from '../../authority/commands/commands.js';
 import { MAX_DELAYED, SUPPORTED_VERSION } from '../../authority/state.js';
 import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../time/types.js';
 import type { SpoolStore } from '../environment.js';

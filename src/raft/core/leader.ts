@@ -15,7 +15,13 @@ import { appendOwn, syncProgress } from './own-entries.js';
 import { companyLeaves, lookAtPace, newPace, noteInTime } from './pace.js';
 import type { Progress } from './progress.js';
 import { replicate, replicateToAll, sendProbe } from './replication.js';
-import { afterCommit, bindingMembership, configEntry, reportBehind, tendLearner } from './membership/reconfigure.js';
+import {
+  afterCommit,
+  bindingMembership,
+  configEntry,
+  reportBehind,
+  tendLearner,
+} from './membership/reconfigure.js';
 import { confirmReads, heartbeat, quorumHeardAt } from './reads/rounds.js';
 import { becomeFollower, clearVotes, diskStalled, send, type CoreState, type Leading } from './state.js';
 import {

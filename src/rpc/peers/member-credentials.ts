@@ -10,7 +10,12 @@
 import type { Socket } from 'node:net';
 import { createSecureContext, TLSSocket, type Server as TlsServer } from 'node:tls';
 import { ChannelCredentials, credentials, type Server } from '@grpc/grpc-js';
-import { identityCheck, secureContextOptions, Tls13ServerCredentials, type TlsMaterial } from '../../pki/tls.js';
+import {
+  identityCheck,
+  secureContextOptions,
+  Tls13ServerCredentials,
+  type TlsMaterial,
+} from '../../pki/tls.js';
 import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '../../verify/peer.js';
 
 /** Why a peer is refused that the TLS library did not authorise; null if it is accepted all the same. */

@@ -22,7 +22,11 @@ import type { Checkpoint, CheckpointLines } from '../log/checkpoint.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { isBackdated, isDatedAhead } from './dating.js';
 import type { Genesis } from '../genesis.js';
-import { membershipTrust, type MembershipTrust, type RecoveredBoundary } from '../members/membership-chain.js';
+import {
+  membershipTrust,
+  type MembershipTrust,
+  type RecoveredBoundary,
+} from '../members/membership-chain.js';
 import { policyOfMembership } from '../members/membership.js';
 import { leafHash } from '../log/merkle.js';
 import { verifyReceipt, type ReceiptBundle, type ReceiptReason } from '../log/receipt.js';

@@ -5,7 +5,12 @@
  * Older statements do not have it. Older verifiers ignore it, because it is not critical.
  */
 
-import { peerVerdicts, referenceAnomalies, type PeerVerdict, type ReferenceAnomaly } from '../../time/types.js';
+import {
+  peerVerdicts,
+  referenceAnomalies,
+  type PeerVerdict,
+  type ReferenceAnomaly,
+} from '../../time/types.js';
 import { oneOf, record } from '../../base/der-form.js';
 
 /** `reference`: a later sample of the reference. `peers`: two later rounds in which a majority of the nodes agreed. */

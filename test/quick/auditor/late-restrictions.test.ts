@@ -1,7 +1,11 @@
 /** Restrictions of one device in a long log are found by what its measurements count, and none is missed. */
 
 import test from 'ava';
-import { restrictionsAfter, restrictionsBetween, type Counted } from '../../../src/auditor/evidence/late-restrictions.js';
+import {
+  restrictionsAfter,
+  restrictionsBetween,
+  type Counted,
+} from '../../../src/auditor/evidence/late-restrictions.js';
 import type { LogSource } from '../../../src/auditor/evidence/receipt.js';
 import { readMeasurementRecord } from '../../../src/verify/log/audit-records.js';
 import { readRestriction } from '../../../src/verify/moment/restriction.js';

@@ -5,10 +5,29 @@ import { CommonViewFiles } from '../../../src/authority/common-view-files.js';
 import { restoreAuthority } from '../../../src/authority/authority.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../../support/time/transfer-files.js';
+import {
+  circularT,
+  circularTRows,
+  commonViewPair,
+  leapSecondsList,
+} from '../../support/time/transfer-files.js';
 import { hex, text } from '../../support/verify/random.js';
-import { JULY_2027, approve, clockEvidenceStory, orderWith, withInsertion } from '../../support/authority/clock-evidence-story.js';
-import { Cluster, deps, eventsOf, genesisOf, memberOf, typesOf, bornAt } from '../../support/authority/cluster.js';
+import {
+  JULY_2027,
+  approve,
+  clockEvidenceStory,
+  orderWith,
+  withInsertion,
+} from '../../support/authority/clock-evidence-story.js';
+import {
+  Cluster,
+  deps,
+  eventsOf,
+  genesisOf,
+  memberOf,
+  typesOf,
+  bornAt,
+} from '../../support/authority/cluster.js';
 
 test('an approved list is replicated state: its check word, its end, the file as the detached body', (t) => {
   const cluster = new Cluster();

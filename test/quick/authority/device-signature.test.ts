@@ -6,7 +6,17 @@ import type { MeasurementFacts } from '../../../src/authority/model.js';
 import { SEAL_LASTS, sealed } from '../../../src/authority/commands/seal.js';
 import { readingsStatement, stopStatement } from '../../../src/sdk/core/statements.js';
 import { taiNs } from '../../../src/time/types.js';
-import { Cluster, S, clusterId, factsOf, keyOf, runOf, sessionId, sign, signedFacts } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  S,
+  clusterId,
+  factsOf,
+  keyOf,
+  runOf,
+  sessionId,
+  sign,
+  signedFacts,
+} from '../../support/authority/cluster.js';
 
 test('whoever stole a node could certify devices that it never saw and use up their numbers: now the device must have signed', (t) => {
   const forged = (forge: (facts: MeasurementFacts) => Partial<MeasurementFacts>): string => {

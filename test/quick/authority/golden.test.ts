@@ -11,7 +11,11 @@ import { decodeCommand, encodeCommand } from '../../../src/authority/commands/co
 import { recordCatalogue } from '../../../src/authority/records.js';
 import { openSeal } from '../../../src/authority/commands/seal.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
-import { testimonyKinds, testimonySince6, testimonySince7 } from '../../../src/authority/commands/node-commands.js';
+import {
+  testimonyKinds,
+  testimonySince6,
+  testimonySince7,
+} from '../../../src/authority/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
 import { fixture } from '../../support/verify/fixtures.js';

@@ -9,7 +9,16 @@ import { MAX_ATTACHED_EACH } from '../../../src/authority/approval/waiting-order
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { Random, hex } from '../../support/verify/random.js';
-import { Cluster, S, genesisOf, keyOf, memberOf, registration, typesOf, type Step } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  S,
+  genesisOf,
+  keyOf,
+  memberOf,
+  registration,
+  typesOf,
+  type Step,
+} from '../../support/authority/cluster.js';
 import { appoint, personKey } from '../../support/authority/people-story.js';
 
 const admins = (signatures: number): Approvals => ({ permits: { signatures, roles: ['admin'] } });

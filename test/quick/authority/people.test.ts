@@ -6,7 +6,15 @@ import { MAX_APPOINTMENTS } from '../../../src/authority/members/people.js';
 import { followMembership, membershipTrust } from '../../../src/verify/members/membership-chain.js';
 import { personNamed } from '../../../src/verify/members/people.js';
 import { hex } from '../../support/verify/random.js';
-import { deps, detailOf, eventsOf, keyOf, memberOf, registration, typesOf } from '../../support/authority/cluster.js';
+import {
+  deps,
+  detailOf,
+  eventsOf,
+  keyOf,
+  memberOf,
+  registration,
+  typesOf,
+} from '../../support/authority/cluster.js';
 import { appoint, personKey, raised } from '../../support/authority/people-story.js';
 
 const suspend = (name: string): Order => ({ command: 'suspendPerson', name, reason: 'left' });

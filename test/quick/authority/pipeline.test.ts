@@ -7,7 +7,18 @@ import { REMEMBERED_AUDITS } from '../../../src/authority/state.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { leafHash } from '../../../src/verify/log/merkle.js';
 import { hex } from '../../support/verify/random.js';
-import { Cluster, MS, S, START, eventsOf, factsOf, keyOf, runOf, sessionId, typesOf } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  MS,
+  S,
+  START,
+  eventsOf,
+  factsOf,
+  keyOf,
+  runOf,
+  sessionId,
+  typesOf,
+} from '../../support/authority/cluster.js';
 import { raised } from '../../support/authority/people-story.js';
 
 test('a right clock: measured, confirmed, issued; the certificate stands in the log', (t) => {

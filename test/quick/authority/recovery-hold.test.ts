@@ -8,7 +8,17 @@ import { firstAuditAt, noticeLeaf, noticeNumber } from '../../../src/authority/r
 import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
 import { taiNs } from '../../../src/time/types.js';
 import { readRestriction } from '../../../src/verify/moment/restriction.js';
-import { bornAt, clusterId, factsOf, keyOf, S, sign, typesOf, type Cluster, type Step } from '../../support/authority/cluster.js';
+import {
+  bornAt,
+  clusterId,
+  factsOf,
+  keyOf,
+  S,
+  sign,
+  typesOf,
+  type Cluster,
+  type Step,
+} from '../../support/authority/cluster.js';
 import { appoint, personKey, recoveryFile } from '../../support/authority/people-story.js';
 
 const DAY = 86_400n * S;

@@ -11,7 +11,16 @@ import { Turn } from '../../../src/authority/apply-context.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { Entry } from '../../../src/register/entry.js';
 import { hex, text } from '../../support/verify/random.js';
-import { Cluster, S, clusterId, deps, detailOf, genesisOf, typesOf, type Step } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  S,
+  clusterId,
+  deps,
+  detailOf,
+  genesisOf,
+  typesOf,
+  type Step,
+} from '../../support/authority/cluster.js';
 
 const DAY = 86_400n * S;
 const paper = (name: string): Uint8Array => sha256(text(name));

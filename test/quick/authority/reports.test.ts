@@ -7,7 +7,15 @@ import { sha256 } from '../../../src/base/crypto.js';
 import { concat } from '../../../src/base/bytes.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { hex, text } from '../../support/verify/random.js';
-import { Cluster, S, START, genesisOf, keysOf, registration, type Step } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  S,
+  START,
+  genesisOf,
+  keysOf,
+  registration,
+  type Step,
+} from '../../support/authority/cluster.js';
 
 const month = parseMonth('2026-11') ?? 0;
 const DAY = 86_400n * S;

@@ -5,7 +5,15 @@ import { ServiceInLog } from '../../../src/auditor/checks/interruptions.js';
 import { MAX_SPENT_KEYS } from '../../../src/authority/members/revoked-keys.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { Cluster, genesisOf, keyOf, memberOf, registration, S, typesOf } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  genesisOf,
+  keyOf,
+  memberOf,
+  registration,
+  S,
+  typesOf,
+} from '../../support/authority/cluster.js';
 
 const born = (): Cluster => new Cluster({ ...genesisOf(), stateMachineVersion: 6 });
 

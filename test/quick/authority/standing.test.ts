@@ -8,7 +8,15 @@ import type { CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { decodeUnits, encodeUnits, unitsOf } from '../../../src/verify/moment/units.js';
 import { text } from '../../support/verify/random.js';
-import { MS, S, factsOf, keyOf, registration, type Cluster, bornAt } from '../../support/authority/cluster.js';
+import {
+  MS,
+  S,
+  factsOf,
+  keyOf,
+  registration,
+  type Cluster,
+  bornAt,
+} from '../../support/authority/cluster.js';
 
 const DAY = 86_400n * S;
 

@@ -17,7 +17,11 @@ import {
   encodeChronydRequest,
   toChronyFloat,
 } from '../../../src/clock/core/packets/chronyd-packets.js';
-import type { ChronydRequest, ChronydSource, ChronydTracking } from '../../../src/clock/core/packets/chronyd-packets.js';
+import type {
+  ChronydRequest,
+  ChronydSource,
+  ChronydTracking,
+} from '../../../src/clock/core/packets/chronyd-packets.js';
 import { hostTests, judgeHostReport } from '../../../src/clock/core/host/host-report.js';
 import type { HostLimits, HostReport, HostTest } from '../../../src/clock/core/host/host-report.js';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
@@ -30,7 +34,13 @@ import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs } from '../../../src/time/types.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
 import { chronydPath } from '../../support/clock/chronyd-launcher.js';
-import { chronyTest, chronydClient, chronydServer, chronydWith, freePort } from '../../support/clock/chronyd-process.js';
+import {
+  chronyTest,
+  chronydClient,
+  chronydServer,
+  chronydWith,
+  freePort,
+} from '../../support/clock/chronyd-process.js';
 import { Random } from '../../support/clock/random.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/clock/waiting.js';

@@ -11,7 +11,12 @@ import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { ClockError, startClock } from '../../../src/clock/index.js';
 import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
-import { MODE_SERVER, encodeNtp, encodeRequest, refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
+import {
+  MODE_SERVER,
+  encodeNtp,
+  encodeRequest,
+  refidFromText,
+} from '../../../src/clock/core/packets/ntp-packet.js';
 import {
   appendAuthenticator,
   cookiesIn,
@@ -21,7 +26,11 @@ import {
   readFields,
   sealedAnswer,
 } from '../../../src/clock/core/packets/nts-fields.js';
-import { decodeKeResponse, encodeKeRequest, keMessageComplete } from '../../../src/clock/core/packets/nts-records.js';
+import {
+  decodeKeResponse,
+  encodeKeRequest,
+  keMessageComplete,
+} from '../../../src/clock/core/packets/nts-records.js';
 import type { KeRefusal } from '../../../src/clock/core/packets/nts-records.js';
 import { aesCmac } from '../../../src/clock/mac.js';
 import { open, seal } from '../../../src/clock/nts/aead.js';

@@ -9,7 +9,11 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { PEER_PACKET_BYTES, decodePeerPacket, encodePeerPacket } from '../../../src/clock/core/packets/peer-packet.js';
+import {
+  PEER_PACKET_BYTES,
+  decodePeerPacket,
+  encodePeerPacket,
+} from '../../../src/clock/core/packets/peer-packet.js';
 import type { PeerPacket } from '../../../src/clock/core/packets/peer-packet.js';
 import type { PeerExchange } from '../../../src/clock/core/peer-relation.js';
 import { DisruptionMarker, parseVmClock } from '../../../src/clock/core/packets/vmclock.js';

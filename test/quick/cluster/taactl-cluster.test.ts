@@ -8,7 +8,12 @@ import { parse } from 'yaml';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { builtinLeapTable, withLeap, type LeapTable } from '../../../src/time/leap-table.js';
-import { circularT, circularTRows, commonViewPair, leapSecondsList } from '../../support/time/transfer-files.js';
+import {
+  circularT,
+  circularTRows,
+  commonViewPair,
+  leapSecondsList,
+} from '../../support/time/transfer-files.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
 import { until } from '../../support/cluster/until.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';

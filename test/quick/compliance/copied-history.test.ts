@@ -56,7 +56,10 @@ test('a copy gives the same table whatever its history is like, and reads only w
     history.close();
     const { find } = await story.look();
     t.deepEqual(jsonOf(table), jsonOf(await story.table()));
-    t.deepEqual(oldest.map(({ index }) => index), (await find(first)).map(({ index }) => index));
+    t.deepEqual(
+      oldest.map(({ index }) => index),
+      (await find(first)).map(({ index }) => index),
+    );
     return read;
   };
   t.is(await leavesRead(), leaves.length);

@@ -10,7 +10,7 @@ import type { Language } from '../../../src/console/view/language.js';
 import type { LogRecord, Proof } from '../../../src/console/view/log/api.js';
 import { circumstances, happened } from '../../../src/console/view/log/sentences.js';
 import { inJapanese } from '../../../src/console/view/log/types.js';
-import { verifyRecord } from '../../src/console/view/log/verifier.js';
+import { verifyRecord } from '../../../src/console/view/log/verifier.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 
 const tsa = new AuditedDevice();

@@ -2,7 +2,12 @@
 
 import { tmpdir } from 'node:os';
 import test from 'ava';
-import { DiskWatch, diskSpace, spaceWarnings, type DiskSpace } from '../../../src/host/monitors/disk-space.js';
+import {
+  DiskWatch,
+  diskSpace,
+  spaceWarnings,
+  type DiskSpace,
+} from '../../../src/host/monitors/disk-space.js';
 
 const GIB = 2 ** 30;
 

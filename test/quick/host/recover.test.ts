@@ -8,7 +8,12 @@ import { parse, stringify } from 'yaml';
 import { clusterFiles } from '../../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
-import { recover, recoveryOutline, RecoveryError, type RecoveryErrorCode } from '../../../src/host/backup/recover.js';
+import {
+  recover,
+  recoveryOutline,
+  RecoveryError,
+  type RecoveryErrorCode,
+} from '../../../src/host/backup/recover.js';
 import {
   allowRecovery,
   orderRecovery,

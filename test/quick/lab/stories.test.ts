@@ -6,7 +6,12 @@ import type { LeapPassage } from '../../../src/lab/leap-passage.js';
 import type { NodeAnswer, SeenCertificate, Sight, TsaSight } from '../../../src/lab/sight.js';
 import { extended, leapStory, storyOf, trailFrom, type PlainLever } from '../../../src/lab/stories.js';
 import { together } from '../../../src/lab/words.js';
-import { builtinLeapTable, parseLeapTable, taiFromDate, type LeapEntry } from '../../../src/time/leap-table.js';
+import {
+  builtinLeapTable,
+  parseLeapTable,
+  taiFromDate,
+  type LeapEntry,
+} from '../../../src/time/leap-table.js';
 import { NS_PER_MS, taiNs } from '../../../src/time/types.js';
 
 const NODES = ['tokyo', 'osaka', 'fukuoka'];

@@ -33,7 +33,10 @@ const importViolations: readonly (readonly [file: string, code: string])[] = [
   ],
   ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
   ['src/clock/nts/link.ts', "import type { Raft } from '../../raft/driver-api.js'; export type R = Raft;"],
-  ['cmd/taactl/cli/output/table.ts', "import type { Raft } from '../../../src/raft/driver-api.js'; export type R = Raft;"],
+  [
+    'cmd/taactl/cli/output/table.ts',
+    "import type { Raft } from '../../../src/raft/driver-api.js'; export type R = Raft;",
+  ],
   ['src/base/cbor.ts', "import forge from 'node-forge'; export const f = forge;"],
 ];
 

@@ -18,7 +18,15 @@ import { Cluster, genesisOf, typesOf } from '../../support/authority/cluster.js'
 import { directoryFor } from '../../support/directory-for.js';
 import { backupStage } from '../../support/host/backup-stage.js';
 import { makeGenesis } from '../../support/simulation/genesis.js';
-import { asked, diskEngines, entry, hardState, loaded, openNode, persist } from '../../support/store/harness.js';
+import {
+  asked,
+  diskEngines,
+  entry,
+  hardState,
+  loaded,
+  openNode,
+  persist,
+} from '../../support/store/harness.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
 /** An order that makes this person the contact, with its detached body. */

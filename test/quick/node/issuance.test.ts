@@ -5,7 +5,16 @@ import { Issuance } from '../../../src/node/sessions/issuance.js';
 import type { Testimony } from '../../../src/node/proposing/node-commands.js';
 import type { Environment } from '../../../src/node/environment.js';
 import { equalBytes } from '../../../src/base/bytes.js';
-import { Cluster, MS, deps, factsOf, genesisOf, keyOf, runOf, sign } from '../../support/authority/cluster.js';
+import {
+  Cluster,
+  MS,
+  deps,
+  factsOf,
+  genesisOf,
+  keyOf,
+  runOf,
+  sign,
+} from '../../support/authority/cluster.js';
 
 const notYetValid = Uint8Array.of(9);
 

@@ -3,7 +3,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
 import { MembershipLog } from '../../../src/raft/core/membership/membership-log.js';
-import { firstStep, leaveJoint, problemOf, problemOfChange } from '../../../src/raft/core/membership/membership-rules.js';
+import {
+  firstStep,
+  leaveJoint,
+  problemOf,
+  problemOfChange,
+} from '../../../src/raft/core/membership/membership-rules.js';
 import { Prng } from '../../../src/raft/core/prng.js';
 import {
   decodeMembership,

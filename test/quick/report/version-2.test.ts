@@ -13,7 +13,14 @@ import { taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { DoubtsInLog } from '../../../src/verify/doubts/doubts-in-log.js';
 import { keyOf, S } from '../../support/authority/cluster.js';
-import { closing, incident, putOnRecord, recover, releasing, unitStolen } from '../../support/report/concern-stories.js';
+import {
+  closing,
+  incident,
+  putOnRecord,
+  recover,
+  releasing,
+  unitStolen,
+} from '../../support/report/concern-stories.js';
 import { exampleReport } from '../../support/report/example.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 

@@ -12,7 +12,11 @@ import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import { connect } from '../../../src/sdk/index.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { decodeReportReceipt, encodeReportReceipt, verifyReport } from '../../../src/verify/report-receipt.js';
+import {
+  decodeReportReceipt,
+  encodeReportReceipt,
+  verifyReport,
+} from '../../../src/verify/report-receipt.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { exampleReport } from '../../support/report/example.js';

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import test from 'ava';
 import { StorageFailedError, StoreError } from '../../../src/store/errors.js';
 import { journalEngine } from '../../../src/store/journal/journal.js';
-import { openKeyValueStore, type Engine, type KeyValueStore, type Operation } from '../../../src/store/engines/kv.js';
+import {
+  openKeyValueStore,
+  type Engine,
+  type KeyValueStore,
+  type Operation,
+} from '../../../src/store/engines/kv.js';
 import { levelEngine } from '../../../src/store/engines/level.js';
 import { memoryDisk, memoryEngine } from '../../../src/store/engines/memory.js';
 import { rocksdbEngine } from '../../../src/store/engines/rocksdb.js';

@@ -17,7 +17,14 @@ import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { checkpointText, readCheckpoint } from '../../../src/verify/log/checkpoint.js';
 import { bornAt } from '../../support/authority/cluster.js';
-import { asked, diskEngines, hasRocksdb, noRocksdb, openNode, temporaryDirectory } from '../../support/store/harness.js';
+import {
+  asked,
+  diskEngines,
+  hasRocksdb,
+  noRocksdb,
+  openNode,
+  temporaryDirectory,
+} from '../../support/store/harness.js';
 import { build } from '../../support/store/known-directory.js';
 
 const noGuard: LedgerGuard = { state: { ledgerIndex: 0 }, note: () => undefined };

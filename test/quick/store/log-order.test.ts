@@ -8,7 +8,15 @@ import { blockKey, WALKED_BYTES } from '../../../src/store/raft-log/outline.js';
 import { memoryDisk, memoryEngine, type MemoryDisk } from '../../../src/store/engines/memory.js';
 import { initialLogContent, openRaftLog, type OpenRaftLog } from '../../../src/store/raft-log/raft-log.js';
 import type { SlotFile } from '../../../src/store/slot-file.js';
-import { entries, entry, hardState, loaded, persist, plain, readEntries } from '../../support/store/harness.js';
+import {
+  entries,
+  entry,
+  hardState,
+  loaded,
+  persist,
+  plain,
+  readEntries,
+} from '../../support/store/harness.js';
 
 interface World {
   readonly disk: MemoryDisk;

@@ -4,7 +4,13 @@ import { parseCircularT } from '../../../src/time/circular-t.js';
 import { commonView, squareRoot } from '../../../src/time/common-view.js';
 import { LeapTableError, parseLeapTable } from '../../../src/time/leap-table.js';
 import { decimalUnits, posixOfMjd, TimeTransferError } from '../../../src/time/transfer-text.js';
-import { cggtts, circularT, circularTRows, commonViewPair, nictRow } from '../../support/time/transfer-files.js';
+import {
+  cggtts,
+  circularT,
+  circularTRows,
+  commonViewPair,
+  nictRow,
+} from '../../support/time/transfer-files.js';
 import type { CircularTLayout, Track } from '../../support/time/transfer-files.js';
 import { Random } from '../../support/verify/random.js';
 

@@ -1,5 +1,9 @@
 import test from 'ava';
-import { CheckpointPolicyError, checkpointPolicy, verifierKeys } from '../../../src/verify/log/checkpoint-policy.js';
+import {
+  CheckpointPolicyError,
+  checkpointPolicy,
+  verifierKeys,
+} from '../../../src/verify/log/checkpoint-policy.js';
 import {
   checkpointText,
   parseCheckpointText,
@@ -17,7 +21,16 @@ import {
   parseVerifierKey,
 } from '../../../src/verify/log/note.js';
 import { formatTlogProof, parseTlogProof } from '../../../src/verify/log/tlog-proof.js';
-import { ORIGIN, SECONDS, keys, logKey, plainBy, signedNote, stampedBy, testPolicy } from '../../support/verify/log-keys.js';
+import {
+  ORIGIN,
+  SECONDS,
+  keys,
+  logKey,
+  plainBy,
+  signedNote,
+  stampedBy,
+  testPolicy,
+} from '../../support/verify/log-keys.js';
 import { Random, text, unhex } from '../../support/verify/random.js';
 
 const checkpoint: Checkpoint = { origin: ORIGIN, size: 1234, root: sha256(text('root')) };

@@ -17,7 +17,16 @@ import { readingsOf } from '../../../src/verify/device-statements.js';
 import { instantFromProto, instantToProto } from '../../../src/wire/common-mapping.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { messages, sender, tag } from '../../support/raft/every-message.js';
-import { clockWord, golden, instantLine, instants, outline, passphrase, readings, stop } from '../../support/wire/golden.js';
+import {
+  clockWord,
+  golden,
+  instantLine,
+  instants,
+  outline,
+  passphrase,
+  readings,
+  stop,
+} from '../../support/wire/golden.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const pathOf = (name: string): string => join(findPackageRoot(), 'test/fixtures/formats', name);

@@ -13,7 +13,13 @@ import { judge } from '../../../src/clock/core/verdict.js';
 import { ask } from '../../../src/clock/exchange.js';
 import { unprotected } from '../../../src/clock/protection.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { KEY, chronyTest, chronydServer, chronydWith, freePort } from '../../support/clock/chronyd-process.js';
+import {
+  KEY,
+  chronyTest,
+  chronydServer,
+  chronydWith,
+  freePort,
+} from '../../support/clock/chronyd-process.js';
 import { inState, until } from '../../support/clock/waiting.js';
 
 async function started(

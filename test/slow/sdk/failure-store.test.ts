@@ -1,7 +1,12 @@
 import { appendFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { FailureStore, failureOf, MAX_DAY_BYTES, type StoredFailure } from '../../../src/sdk/failure-store.js';
+import {
+  FailureStore,
+  failureOf,
+  MAX_DAY_BYTES,
+  type StoredFailure,
+} from '../../../src/sdk/failure-store.js';
 import { durNs } from '../../../src/time/types.js';
 import type { OutcomeMessage } from '../../../src/wire/messages.js';
 import { directoryFor } from '../../support/directory-for.js';

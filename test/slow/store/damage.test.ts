@@ -5,7 +5,14 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, wr
 import { join } from 'node:path';
 import test from 'ava';
 import { inspectDirectory } from '../../../src/store/inspection.js';
-import { diskEngines, hasRocksdb, noRocksdb, openNode, seeded, temporaryDirectory } from '../../support/store/harness.js';
+import {
+  diskEngines,
+  hasRocksdb,
+  noRocksdb,
+  openNode,
+  seeded,
+  temporaryDirectory,
+} from '../../support/store/harness.js';
 import { build, outcome, type Question } from '../../support/store/known-directory.js';
 
 const FLIPS = 130;

@@ -9,7 +9,15 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
 import type { DiskEngine } from '../../../src/store/engines/engine.js';
-import { diskEngines, loaded, openNode, plain, readEntries, seeded, temporaryDirectory } from '../../support/store/harness.js';
+import {
+  diskEngines,
+  loaded,
+  openNode,
+  plain,
+  readEntries,
+  seeded,
+  temporaryDirectory,
+} from '../../support/store/harness.js';
 import { nextStep, type Story } from '../../support/store/writer.js';
 
 const writer = join(import.meta.dirname, '../../support/store/writer.js');

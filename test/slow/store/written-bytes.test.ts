@@ -6,7 +6,14 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { asked, diskEngines, entry, openNode, persist, temporaryDirectory } from '../../support/store/harness.js';
+import {
+  asked,
+  diskEngines,
+  entry,
+  openNode,
+  persist,
+  temporaryDirectory,
+} from '../../support/store/harness.js';
 
 const BATCHES = 400;
 const BATCH_BYTES = 256 << 10;

@@ -7,7 +7,11 @@ import { taiNs } from '../../../src/time/types.js';
 import { concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
-import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../../src/verify/members/recovery.js';
+import {
+  encodeRecovery,
+  encodeRecoveryOrder,
+  recoveryToBeSigned,
+} from '../../../src/verify/members/recovery.js';
 import { Cluster, clusterId, directoryOf, runOf, sign, S } from './cluster.js';
 import { text } from '../verify/random.js';
 

@@ -11,7 +11,12 @@ import type { SourceConfig } from '../../../src/clock/core/sources/source.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import type { ClockMemory } from '../../../src/clock/core/memory.js';
-import { encodeNtp, nsFromShort, ntpFromPosixNs, refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
+import {
+  encodeNtp,
+  nsFromShort,
+  ntpFromPosixNs,
+  refidFromText,
+} from '../../../src/clock/core/packets/ntp-packet.js';
 import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../../src/clock/core/profile.js';

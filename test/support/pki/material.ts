@@ -1,6 +1,11 @@
 /** TLS material of a throw-away cluster, for tests on real sockets. */
 
-import { createRoot, openAuthority, type CertificateAuthority, type IssueRequest } from '../../../src/pki/ca.js';
+import {
+  createRoot,
+  openAuthority,
+  type CertificateAuthority,
+  type IssueRequest,
+} from '../../../src/pki/ca.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import { generateKey, softwareSigner, spkiOf } from '../../../src/pki/signer.js';
 import type { TlsMaterial } from '../../../src/pki/tls.js';

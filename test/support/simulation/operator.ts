@@ -6,7 +6,12 @@ import type { Order } from '../../../src/authority/orders/index.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { MembershipView } from '../../../src/authority/api.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
-import { isVoter, memberOf as memberIn, type Member, type MemberRole } from '../../../src/verify/members/membership.js';
+import {
+  isVoter,
+  memberOf as memberIn,
+  type Member,
+  type MemberRole,
+} from '../../../src/verify/members/membership.js';
 import type { Intention } from './description.js';
 import { memberNamed, orderCommand } from './genesis.js';
 import type { Prng } from './prng.js';

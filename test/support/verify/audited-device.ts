@@ -10,7 +10,11 @@ import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log
 import { birthAuthority } from '../../../src/authority/authority.js';
 import { activeStaff } from '../../../src/authority/orders/release-held.js';
 import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
-import { encodeRecovery, encodeRecoveryOrder, recoveryToBeSigned } from '../../../src/verify/members/recovery.js';
+import {
+  encodeRecovery,
+  encodeRecoveryOrder,
+  recoveryToBeSigned,
+} from '../../../src/verify/members/recovery.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../../src/time/types.js';
 import { concat } from '../../../src/base/bytes.js';

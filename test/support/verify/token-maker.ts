@@ -3,7 +3,16 @@
 import { constants, createHash, sign, type KeyObject, createPublicKey } from 'node:crypto';
 import { bytesOf, concat } from '../../../src/base/bytes.js';
 import * as der from '../../../src/base/der.js';
-import { DerReader, explicit, integer, octetString, oid, sequence, setOf, Tag } from '../../../src/base/der.js';
+import {
+  DerReader,
+  explicit,
+  integer,
+  octetString,
+  oid,
+  sequence,
+  setOf,
+  Tag,
+} from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
 
 const hashIds = { ...oids, sha1: '1.3.14.3.2.26' };

@@ -15,7 +15,14 @@ import { utc } from '../../cli/durations.js';
 import { exitCodes, usageError } from '../../cli/outcome.js';
 import { replaceFile, requireWritable } from '../../cli/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
-import { print, required, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  print,
+  required,
+  resolveFlags,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../cli/output/table.js';
 import { readFileOf, readGenesisFile } from '../../cli/trust.js';
 import { command, optional } from '../../cli/options.js';

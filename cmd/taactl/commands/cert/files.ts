@@ -7,7 +7,11 @@ import { CborError } from '../../../../src/base/cbor.js';
 import { DerError } from '../../../../src/base/der.js';
 import { CertificateError, type Certificate } from '../../../../src/base/x509.js';
 import { CmsError, readSignedData } from '../../../../src/verify/certificate/cms.js';
-import { decodeStatement, StatementError, type TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
+import {
+  decodeStatement,
+  StatementError,
+  type TimeAuditStatement,
+} from '../../../../src/verify/certificate/statement.js';
 import { isSignedData } from '../../../../src/verify/file-kinds.js';
 import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';

@@ -18,7 +18,14 @@ import { printAnswer, type Fields } from './moment-text.js';
 import { command, flag, needed, optional } from '../../cli/options.js';
 import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
 import { replaceFile } from '../../cli/output/output.js';
-import { deviceId, print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  deviceId,
+  print,
+  resolveFlags,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 import { renderFields } from '../../cli/output/table.js';
 import { readGenesisFile } from '../../cli/trust.js';
 

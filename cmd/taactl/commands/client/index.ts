@@ -15,7 +15,16 @@ import { submitOrder } from '../../order/submit.js';
 import { unitCommands } from './units.js';
 import { requireHarmlessFor } from '../policy/gaps.js';
 import { deviceId } from '../../cli/settings.js';
-import { command, flag, group, needed, optional, reason, type Command, withDryRun } from '../../cli/options.js';
+import {
+  command,
+  flag,
+  group,
+  needed,
+  optional,
+  reason,
+  type Command,
+  withDryRun,
+} from '../../cli/options.js';
 
 const lengths = {
   limit: 'limit',

@@ -12,7 +12,14 @@ import { entryKinds } from '../../../../src/register/kinds.js';
 import type { Source } from './source.js';
 import { command, group, needed, optional } from '../../cli/options.js';
 import { exitCodes, usageError } from '../../cli/outcome.js';
-import { print, printFields, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  print,
+  printFields,
+  required,
+  resolveFlags,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 import { readGenesisFile } from '../../cli/trust.js';
 
 const defaultScheme: SchemeName = 'japan-taa';

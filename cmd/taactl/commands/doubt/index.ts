@@ -121,7 +121,8 @@ const show = command(
       const doubts = listed.doubts.filter((doubt) => doubt.id === id);
       const [doubt] = doubts;
       if (doubt === undefined) throw unknownDoubt(id);
-      const { certificatesInDoubt } = await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
+      const { certificatesInDoubt } =
+        await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
       const { connection } = connected;
       // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
       const certificates = connection.isOfSubscriber ? null : await certificatesInDoubt(connection, doubts);

@@ -9,7 +9,11 @@ import { readNamedText } from '../../../../src/files/named-file.js';
 import { fetchDocument } from '../../../../src/operator/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../../../../src/practice/source.js';
 import type { Terms } from '../../../../src/practice/terms.js';
-import { decodeVersion, type PracticeText, type RegisteredVersion } from '../../../../src/practice/version.js';
+import {
+  decodeVersion,
+  type PracticeText,
+  type RegisteredVersion,
+} from '../../../../src/practice/version.js';
 import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
 import { entriesOf, type KnownEntry } from '../register/entries.js';
 import type { Connected } from '../../cli/settings.js';

@@ -8,7 +8,11 @@ import { fileKinds, readNamedFile, readNamedText } from '../../../../src/files/n
 import { writeNewFile } from '../../../../src/files/new-file.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { CborError } from '../../../../src/base/cbor.js';
-import { decodeRecovery, decodeRecoveryOrder, type Recovery } from '../../../../src/verify/members/recovery.js';
+import {
+  decodeRecovery,
+  decodeRecoveryOrder,
+  type Recovery,
+} from '../../../../src/verify/members/recovery.js';
 import { releaseCommand, reviewCommand } from './commands.js';
 import { usageError } from '../../cli/outcome.js';
 import { replaceFile } from '../../cli/output/output.js';

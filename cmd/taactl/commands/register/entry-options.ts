@@ -12,7 +12,13 @@ import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../../../s
 import { parseInstant } from '../../cli/durations.js';
 import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
 import { optional } from '../../cli/options.js';
-import { required, resolveFlags, type Connected, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  required,
+  resolveFlags,
+  type Connected,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 

@@ -1,7 +1,11 @@
 /** Warns of files that will not count as the documents of their entries. */
 
 import { hexOf } from '../../../../src/base/bytes.js';
-import { kindsByDocument, LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../../../src/register/doubtful-files.js';
+import {
+  kindsByDocument,
+  LEAST_DOCUMENT,
+  MOST_KINDS_A_FILE,
+} from '../../../../src/register/doubtful-files.js';
 import type { EntryKind } from '../../../../src/register/kinds.js';
 import type { DocumentFile } from './entry-options.js';
 import type { Session } from '../../cli/settings.js';

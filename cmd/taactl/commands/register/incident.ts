@@ -7,7 +7,11 @@ import { sha256 } from '../../../../src/base/crypto.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
 import type { Connection } from '../../../../src/operator/connection.js';
 import { EVERYBODY } from '../../../../src/register/entry.js';
-import { incidentCauseNames, incidentCauses, type IncidentCause } from '../../../../src/register/incidents.js';
+import {
+  incidentCauseNames,
+  incidentCauses,
+  type IncidentCause,
+} from '../../../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { integerOf, recordOf } from '../../../../src/verify/log/audit-records.js';
@@ -148,7 +152,8 @@ export const incidentCommand = command(
           `entry ${entry.number} is no incident; taactl register list --kind incident shows them`,
         );
       const cause = await causeOf(connection, entry);
-      const { certificatesInDoubt } = await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
+      const { certificatesInDoubt } =
+        await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
       const devices = await devicesOf(connection, entry, cause);
       const doubts = doubtsOf((await readDoubts(connection, session)).found.doubts(), entry, cause).filter(
         (doubt) => devices?.some((device) => concernsDevice(doubt, device)) ?? true,

@@ -16,7 +16,11 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { readMail, type Mail } from '../../../support/host/read-mail.js';
 import { httpServer, proxyServer, type Answer } from '../../../support/host/delivery/http-servers.js';
 import { privateCa } from '../../../support/host/delivery/private-ca.js';
-import { SmtpServer, type SmtpServerOptions, type Stage } from '../../../support/host/delivery/smtp-server.js';
+import {
+  SmtpServer,
+  type SmtpServerOptions,
+  type Stage,
+} from '../../../support/host/delivery/smtp-server.js';
 
 async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
   const server = await SmtpServer.start(options);

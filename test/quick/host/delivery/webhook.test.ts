@@ -7,7 +7,12 @@ import type { Attempt } from '../../../../src/host/delivery/transport.js';
 import { WebhookTransport } from '../../../../src/host/delivery/webhook.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { httpServer, proxyServer, type Answer, type ReceivedRequest } from '../../../support/host/delivery/http-servers.js';
+import {
+  httpServer,
+  proxyServer,
+  type Answer,
+  type ReceivedRequest,
+} from '../../../support/host/delivery/http-servers.js';
 import { privateCa } from '../../../support/host/delivery/private-ca.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
