@@ -197,6 +197,8 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const release = ['recovery', 'release', '--reason', 'checked', '--confirm'];
   t.regex((await run(...release, '0000-0000', '--all')).err, /--confirm is not the code/);
   release.push(/--confirm (\S+)/.exec(review)?.[1] ?? '');
+  t.regex((await run(...release, '--all')).err, /the same --receipts/);
+  release.splice(2, 0, '--receipts', at('clients'));
   t.regex((await run('client', 'release', 'tsa', '--reason', 'habit')).err, /DEVICE_HELD/);
   writeFileSync(at('devices.csv'), '\ufeff機器,備考\r\nＴＳＡ,東京\r\nold-sdk,\r\nnew-sdk,\r\n');
   t.regex(

@@ -84,7 +84,7 @@ export const reviewCommand = command(
         return;
       }
       const { findingsJson, reviewText } = await import('./text.js');
-      print(session, flags, findingsJson(findings), () => reviewText(findings));
+      print(session, flags, findingsJson(findings), () => reviewText(findings, flags.receipts));
     }),
 );
 
@@ -120,7 +120,7 @@ export const releaseCommand = command(
       const findings = await findingsOf(connected.connection, keptReceipts(flags, session));
       if (given !== findings.confirmation.replace('-', ''))
         throw usageError(
-          '--confirm is not the code of the people and keys as they are now; run taactl recovery review again',
+          '--confirm is not the code of the people and keys as they are now; run taactl recovery review again, and give both commands the same --receipts',
         );
       const named = [
         ...devices.map((name) => theDevice(findings.devices, name)),

@@ -128,7 +128,10 @@ export async function findingsOf(connection: Connection, receipts: KeptReceipts 
   const confirmed = [
     recovery.at,
     ...people.map(({ name, role, spki }) => `${name} ${role} ${fingerprintOf(spki)}`),
-    ...devices.map(({ device, keys }) => `${device} ${keys.join()}`),
+    // With the lost restrictions, so that a release cannot overlook them by leaving out the receipts.
+    ...devices.map(
+      ({ device, keys, lostAudits }) => `${device} ${keys.join()} ${lostAudits?.restrictions ?? 0}`,
+    ),
   ];
   return {
     recovery,

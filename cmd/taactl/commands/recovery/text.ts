@@ -130,15 +130,18 @@ export const devicesText = ({ devices }: Findings): string =>
     devices,
   );
 
+const quoted = (path: string): string => `'${path.replaceAll("'", `'\\''`)}'`;
+
 /** For somebody who is not asked in a terminal. */
-export function stepsText(findings: Findings): string {
+export function stepsText(findings: Findings, receipts: readonly string[]): string {
+  const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(quoted).join(' ')}`;
   const { devices, confirmation } = findings;
   const stops = devices
     .filter(({ lostStop, stop }) => lostStop !== null && stop === null)
     .map((one) => `     taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`);
   const release = [
     'Release the devices, by name, with --list FILE or with --all. The code confirms the people and keys above:',
-    `     taactl recovery release --all --confirm ${confirmation} --reason 'staff, keys and stops were checked'`,
+    `     taactl recovery release --all --confirm ${confirmation} --reason 'staff, keys and stops were checked'${kept}`,
   ];
   const steps = [
     ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report:', ...stops]]),
@@ -151,5 +154,5 @@ export function stepsText(findings: Findings): string {
   return steps.map((lines, i) => `${i + 1}. ${lines.join('\n')}\n`).join('');
 }
 
-export const reviewText = (findings: Findings): string =>
-  [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings)).join('\n');
+export const reviewText = (findings: Findings, receipts: readonly string[] = []): string =>
+  [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings, receipts)).join('\n');
