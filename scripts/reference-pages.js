@@ -57,7 +57,7 @@ const watched = ['prometheus/taa.rules.yml', 'grafana/taa.json']
   .join('\n');
 
 async function metrics() {
-  const { Metrics } = await compiled('host/metrics.js');
+  const { Metrics } = await compiled('host/metrics/index.js');
   const all = new Metrics().list();
   const isWatched = ({ name }) => new RegExp(`\\b${name}(_bucket|_sum|_count)?\\b`).test(watched);
   const rows = all.filter(isWatched).map(({ name, type, labels, help }) => {

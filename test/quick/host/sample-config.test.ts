@@ -31,10 +31,10 @@ test('the sample is accepted, and the same with every default written out', (t) 
 });
 
 test('the sample names every key that a configuration may have', (t) => {
-  const keys = ['config.ts', 'clock-config.ts', 'notice-config.ts'].flatMap((name) =>
-    [...readFileSync(join(root, 'src/host', name), 'utf8').matchAll(/\.allow\(\[([^\]]*)\]\)/g)].flatMap(
-      ([, list = '']) => [...list.matchAll(/'(\w+)'/g)].map(([, key = '']) => key),
-    ),
+  const keys = ['index.ts', 'clock.ts', 'notices.ts'].flatMap((name) =>
+    [
+      ...readFileSync(join(root, 'src/host/config', name), 'utf8').matchAll(/\.allow\(\[([^\]]*)\]\)/g),
+    ].flatMap(([, list = '']) => [...list.matchAll(/'(\w+)'/g)].map(([, key = '']) => key)),
   );
   t.true(keys.length > 40);
   t.deepEqual(

@@ -20,7 +20,7 @@ import { genesisFixture } from '../../support/verify/genesis-fixture.js';
 /** @param outcome of the audit that is asked for */
 function logOf(outcome: AuditOutcome | null): LogDoor {
   const core = {
-    options: { genesis: { lab: false } },
+    options: { genesis: { lab: false }, environment: {} },
     authority: { audit: () => ({ outcome }) },
     receipts: {
       of: (_audit: unknown, done: (error: null, receipt: Uint8Array) => void) => done(null, Uint8Array.of(1)),

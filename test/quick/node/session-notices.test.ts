@@ -24,6 +24,7 @@ function stage(leaves: number[]) {
     cluster: 'c',
     authority: {
       device: () => ({ subscriber: 's-1' }),
+      noticeNumber: (leaf: number) => leaf,
       mailbox: () => ({
         details: null,
         contacts: [],

@@ -1,6 +1,6 @@
 /** Certificates and keys as authorities send them and as people put them together. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import test from 'ava';
 import { certificatesIn, readCertificateFile, readCredentials } from '../../../src/operator/credentials.js';
 import { initAuthority, issueHolder, openAuthorityDirectory } from '../../../src/operator/issuing.js';
 import { importPkcs12 } from '../../../src/operator/pkcs12-import.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-credentials-'));
 test.after.always(() => rmSync(directory, { recursive: true }));
@@ -75,7 +76,6 @@ test('text around PEM, line ends and encodings make no difference', (t) => {
   }
 });
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 (hasOpenssl ? test : test.skip)(
   `a root without keyUsage was imported, and could never issue${hasOpenssl ? '' : ' (package openssl is not installed)'}`,
   (t) => {

@@ -31,6 +31,7 @@ import {
   type Signer,
 } from '../../../src/pki/signer.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-keys-'));
 test.after.always(() => {
@@ -38,7 +39,6 @@ test.after.always(() => {
 });
 const fresh = (name: string): string => join(directory, name);
 const passphrase = Buffer.from('correct horse');
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 const message = Buffer.from('message');
 
 function signed(signer: Signer): Uint8Array {

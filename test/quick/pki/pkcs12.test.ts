@@ -1,13 +1,13 @@
 /** PKCS#12 files as other programs write them, with passphrases that are not ASCII. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { readPkcs12 } from '../../../src/pki/pkcs12.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) console.log('skipped: PKCS#12 files of openssl (package openssl is not installed)');
 const withOpenssl = hasOpenssl ? test : test.skip;
 

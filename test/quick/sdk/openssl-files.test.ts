@@ -1,6 +1,6 @@
 /** The files that the SDK writes beside a receipt for whoever has OpenSSL and nothing of ours. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
@@ -9,8 +9,8 @@ import { CertificateStore, connect } from '../../../src/sdk/index.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { taactl } from '../../support/taactl/run.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) console.log('skipped: what the SDK writes for OpenSSL (package openssl is not installed)');
 
 (hasOpenssl ? test.serial : test.serial.skip)(

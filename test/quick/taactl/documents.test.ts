@@ -1,6 +1,5 @@
 /** What the documents tell a reader to do exists: commands with their options, scripts, files and sections. */
 
-import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test from 'ava';
@@ -9,6 +8,7 @@ import { findPackageRoot } from '../../../src/files/package-root.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
 import { runInShell, runnableBlocks, type ScriptResult } from '../../support/taactl/documents.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const root = findPackageRoot();
 const documents = [
@@ -130,7 +130,6 @@ test('the pages about formats name the golden files: each one or, of a folder, s
   );
 });
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
 
 (hasOpenssl ? test : test.skip)(

@@ -16,6 +16,7 @@ import { S } from '../../support/authority/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/verify/audited-device.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
+import { opensslTest } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-moment-'));
 test.after.always(() => rmSync(directory, { recursive: true, force: true }));
@@ -136,19 +137,22 @@ test('a stop and a failed audit are named with when they were', async (t) => {
   t.regex(ran.out, /^No: audit 2 failed at 2026-12-23 00:07/);
 });
 
-test('what is exported is verified by OpenSSL alone, with the command that is printed, also when its certificates have expired', async (t) => {
-  const { tsa, first } = await evidence('export', (story) => story.wait(60n * S));
-  const base = join(directory, 'exported');
-  const ran = await taactl(['cert', 'show', first, '--export', base, '-o', 'json']);
-  t.is(ran.code, 0, ran.err);
-  const [root = new Uint8Array(0)] = tsa.genesis.trustAnchors;
-  writeFileSync(join(directory, 'ca.pem'), encodePem('CERTIFICATE', root));
-  const [program = '', ...args] = String(ran.json()['verify']).split(' ');
-  execFileSync(program, args, { cwd: directory, stdio: 'pipe' });
-  t.true(readFileSync(`${base}.der`).length > 100);
-  const again = await taactl(['cert', 'show', first, '--export', base]);
-  t.regex(again.err, /exists and is not overwritten/);
-});
+opensslTest(
+  'what is exported is verified by OpenSSL alone, with the command that is printed, also when its certificates have expired',
+  async (t) => {
+    const { tsa, first } = await evidence('export', (story) => story.wait(60n * S));
+    const base = join(directory, 'exported');
+    const ran = await taactl(['cert', 'show', first, '--export', base, '-o', 'json']);
+    t.is(ran.code, 0, ran.err);
+    const [root = new Uint8Array(0)] = tsa.genesis.trustAnchors;
+    writeFileSync(join(directory, 'ca.pem'), encodePem('CERTIFICATE', root));
+    const [program = '', ...args] = String(ran.json()['verify']).split(' ');
+    execFileSync(program, args, { cwd: directory, stdio: 'pipe' });
+    t.true(readFileSync(`${base}.der`).length > 100);
+    const again = await taactl(['cert', 'show', first, '--export', base]);
+    t.regex(again.err, /exists and is not overwritten/);
+  },
+);
 
 test('what an audit passes is the operator’s limit, so the answer names the wider one and what was measured', async (t) => {
   const wide = await evidence('wide', (tsa) => {

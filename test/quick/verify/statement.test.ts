@@ -30,6 +30,7 @@ import { parseCertificate } from '../../../src/base/x509.js';
 import { born, clusterId, genesisFixture } from '../../support/verify/genesis-fixture.js';
 import { Random } from '../../support/verify/random.js';
 import { ms, statement } from '../../support/verify/statement-fixture.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const { genesis, issuing, rootDer, authority } = genesisFixture();
 const trust: StatementTrust = { trustAnchors: [rootDer] };
@@ -335,7 +336,6 @@ test('any change of a byte is refused, and garbage never throws', (t) => {
 
 // ---- openssl -------------------------------------------------------------------------------------------------------
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) console.log('skipped: verification by openssl cms (package openssl is not installed)');
 
 (hasOpenssl ? test : test.skip)('openssl verifies a statement and gives back its exact content', (t) => {

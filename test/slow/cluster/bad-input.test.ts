@@ -1,6 +1,6 @@
 /**
  * Bad input from the network, on a real process: each is refused with a reason, recorded where access was denied, and disturbs no
- * other client. That every method and role is covered is shown in test/rpc.
+ * other client. That every method and role is covered is shown in test/quick/rpc.
  */
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';

@@ -1,6 +1,6 @@
 /** The certificate authority and the birth of a production cluster, as deploy/new-cluster.sh makes them, and what is refused. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import {
   copyFileSync,
@@ -23,6 +23,7 @@ import { findPackageRoot } from '../../../src/files/package-root.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { marks, runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taactl-ca-'));
 const file = (...names: string[]): string => join(directory, ...names);
@@ -429,7 +430,6 @@ test.serial('a file where a directory should be made is told as such', async (t)
   }
 });
 
-const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) console.log('skipped: a PKCS#12 file is taken over (package openssl is not installed)');
 
 (hasOpenssl ? test.serial : test.skip)('a PKCS#12 file of another program is taken over', async (t) => {
