@@ -35,15 +35,13 @@ export default defineConfig(
         process: 'readonly',
         console: 'readonly',
         performance: 'readonly',
-        setInterval: 'readonly',
-        clearInterval: 'readonly',
         URL: 'readonly',
       },
     },
   },
   {
     files: ['test/**/*.ts'],
-    ignores: ['**/golden-maker.ts', '**/*main.ts', '**/*-process.ts', '**/message-load.ts'],
+    ignores: ['**/*golden-maker.ts', '**/mover.ts', '**/*main.ts', '**/*-process.ts', '**/message-load.ts'],
     rules: {
       'no-restricted-syntax': [
         'error',

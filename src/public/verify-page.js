@@ -1,5 +1,5 @@
 // The script of verify.html: takes files, and shows what follows from them.
-/* global document, addEventListener */
+/* global document, addEventListener, TextDecoder */
 
 import { equalBytes } from '../base/bytes.js';
 import { taiFromDate } from '../time/leap-table.js';

@@ -60,7 +60,10 @@ function tellHolders(turn: Turn, order: Revocation, leaf: LeafIndex): void {
     tell(turn, { kind: 'keyCompromised', leaf, subscribers, facts: { device, since: order.since } });
   };
   const subscribers = holders.map(({ subscriber }) => subscriber);
-  if (version < 7) return notify(subscribers, order.device);
+  if (version < 7) {
+    notify(subscribers, order.device);
+    return;
+  }
   // Each notice names a device of its own reader, so that nobody learns of another subscriber's device.
   for (const subscriber of [...new Set(subscribers)].sort()) {
     const own = holders.filter((holder) => holder.subscriber === subscriber).map(({ id }) => id);

@@ -12,7 +12,7 @@ import {
   parseChronyConf,
   type ChronyLine,
   type LeapSecondMode,
-} from '../core/host/chrony-conf.js';
+} from '../core/host-clock/chrony-conf.js';
 
 /** chrony's own limit for nested includes. */
 const MAX_DEPTH = 10;

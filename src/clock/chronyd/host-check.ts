@@ -4,14 +4,14 @@
  * changes nothing.
  */
 
-import { slewThatFits } from '../core/host/chrony-conf.js';
+import { slewThatFits } from '../core/host-clock/chrony-conf.js';
 import {
   judgeStanding,
   standingTests,
   updateAge,
   type HostView,
   type StandingTest,
-} from '../core/host/host-standing.js';
+} from '../core/host-clock/host-standing.js';
 import { readWall } from '../monotonic.js';
 import { movesIn } from './configuration.js';
 import { queryChronyd, type ChronydView } from './query.js';

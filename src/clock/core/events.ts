@@ -3,7 +3,7 @@
 import type { ClockState, DurNs, MonoNs, TaiInterval, TaiNs } from '../../time/types.js';
 import type { LeapChange, LeapVotes } from '../../time/leap-votes.js';
 import type { TransitionReason } from './machine.js';
-import type { HostTest } from './host/host-report.js';
+import type { HostTest } from './host-clock/host-report.js';
 import type { PeerNoteCode } from './peers.js';
 import type { PacketTest } from './verdict.js';
 

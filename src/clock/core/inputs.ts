@@ -2,7 +2,7 @@
 
 import type { MonoNs } from '../../time/types.js';
 import type { ClockEvent, TroubleCode } from './events.js';
-import type { HostReport } from './host/host-report.js';
+import type { HostReport } from './host-clock/host-report.js';
 import type { PeerExchange } from './peer-relation.js';
 import type { PeersConfig } from './peers.js';
 import type { LeapKnowledge } from './leap/leap-policy.js';

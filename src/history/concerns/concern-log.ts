@@ -58,9 +58,8 @@ export class ConcernLog {
   of(subscriber: string): readonly Concern[] {
     const found: Concern[] = [];
     for (const kind of concernKinds)
-      for (const tracked of this.#readers[kind].all()) {
-        const { audience: _audience, ...concern } = tracked;
-        if (this.#isOf(subscriber, tracked)) found.push({ kind, ...concern });
+      for (const { audience, ...concern } of this.#readers[kind].all()) {
+        if (this.#isOf(subscriber, { audience, ...concern })) found.push({ kind, ...concern });
       }
     return found.sort((a, b) => a.leaf - b.leaf);
   }

@@ -50,7 +50,7 @@ export async function checkConfiguration(file: string): Promise<string> {
  * A node starts with such a list, as it always has, and warns of each peer that it does not reach: one wrong line must not keep a member
  * down after an upgrade. @throws ConfigError
  */
-function requireDistinctPeers(file: string, { node, listen, peers }: NodeConfig): void {
+function requireDistinctPeers(file: string, { node, listen, peers, join }: NodeConfig): void {
   const members = [{ node, address: listen.peers, clock: listen.peerClock }, ...peers];
   const twice = peers.find((peer, i) => peers.findIndex((other) => other.node === peer.node) !== i);
   if (twice !== undefined)
@@ -60,7 +60,8 @@ function requireDistinctPeers(file: string, { node, listen, peers }: NodeConfig)
     for (const member of members) {
       const address = canonicalAddress(member[key]);
       const other = owners.get(address);
-      if (other !== undefined)
+      // A node that joins may take the address of the member that it replaces.
+      if (other !== undefined && !(join && other === node))
         throw new ConfigError(
           `${file}: peers: ${other} and ${member.node} have the same ${key === 'clock' ? 'clock address' : key} ${address}; give each member its own host or port`,
         );

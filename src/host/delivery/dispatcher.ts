@@ -218,21 +218,34 @@ export class Dispatcher {
     const details = await this.#host.details(target.details);
     const contact = details?.contacts[target.contact];
     // Erased, or not on this node yet.
-    if (details === null || contact === undefined) return this.#awaitRecord(target, lane);
+    if (details === null || contact === undefined) {
+      this.#awaitRecord(target, lane);
+      return;
+    }
     const { way, address } = contact;
     lane.way = way;
     if (this.#countInFlight(way) > MAX_IN_FLIGHT) return;
     const transport = this.#transports[way];
-    if (transport === null) return this.#settle(target, way, lane, { kind: 'blocked', ...noMailServer });
+    if (transport === null) {
+      this.#settle(target, way, lane, { kind: 'blocked', ...noMailServer });
+      return;
+    }
     const outage = this.#outages.get(way);
-    if (outage !== undefined && outage.notBefore > this.#now())
-      return this.#waitOut(target, way, lane, outage);
+    if (outage !== undefined && outage.notBefore > this.#now()) {
+      this.#waitOut(target, way, lane, outage);
+      return;
+    }
     const letter = await this.#host.write(target.notice, details);
-    if (letter === null) return this.#awaitRecord(target, lane);
+    if (letter === null) {
+      this.#awaitRecord(target, lane);
+      return;
+    }
     lane.unreadableSince = null;
     const files = way === 'email' ? await this.#host.files(letter, details) : [];
-    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS)
-      return this.#awaitData(lane);
+    if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS) {
+      this.#awaitData(lane);
+      return;
+    }
     const numbered = { ...letter, notice: this.#host.numberOf(target.notice) };
     const to = { subscriber: target.subscriber, details: hexOf(target.details), language: details.language };
     this.#settle(

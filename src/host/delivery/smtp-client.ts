@@ -47,7 +47,7 @@ export class SmtpClient {
     const pool = (this.#pool ??= { mailer: createMailer(this.#config, this.#variables), pending: 0 });
     pool.pending += 1;
     try {
-      const { response } = await pool.mailer.sendMail({
+      const { response } = (await pool.mailer.sendMail({
         ...mail,
         from: this.#config.sender,
         to: { name: '', address: to },
@@ -56,7 +56,7 @@ export class SmtpClient {
         headers: { 'Auto-Submitted': 'auto-generated', ...headers },
         disableFileAccess: true,
         disableUrlAccess: true,
-      });
+      })) as { readonly response: string };
       return response;
     } finally {
       pool.pending -= 1;

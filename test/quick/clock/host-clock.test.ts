@@ -10,7 +10,7 @@ import type { ExecutionContext } from 'ava';
 import { checkHostClock, startClock } from '../../../src/clock/index.js';
 import type { ClockEvent, ClockService } from '../../../src/clock/index.js';
 import { movesIn } from '../../../src/clock/chronyd/configuration.js';
-import { parseChronyConf, slewThatFits } from '../../../src/clock/core/host/chrony-conf.js';
+import { parseChronyConf, slewThatFits } from '../../../src/clock/core/host-clock/chrony-conf.js';
 import {
   chronyFloat,
   decodeChronydReply,
@@ -22,14 +22,14 @@ import type {
   ChronydSource,
   ChronydTracking,
 } from '../../../src/clock/core/packets/chronyd-packets.js';
-import { hostTests, judgeHostReport } from '../../../src/clock/core/host/host-report.js';
-import type { HostLimits, HostReport, HostTest } from '../../../src/clock/core/host/host-report.js';
+import { hostTests, judgeHostReport } from '../../../src/clock/core/host-clock/host-report.js';
+import type { HostLimits, HostReport, HostTest } from '../../../src/clock/core/host-clock/host-report.js';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { queryChronyd } from '../../../src/clock/chronyd/query.js';
 import type { ChronydView } from '../../../src/clock/chronyd/query.js';
-import { judgeStanding } from '../../../src/clock/core/host/host-standing.js';
-import type { StandingTest } from '../../../src/clock/core/host/host-standing.js';
+import { judgeStanding } from '../../../src/clock/core/host-clock/host-standing.js';
+import type { StandingTest } from '../../../src/clock/core/host-clock/host-standing.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs } from '../../../src/time/types.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';

@@ -6,7 +6,7 @@
 import test from 'ava';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
 import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { HostReport } from '../../../src/clock/core/host/host-report.js';
+import type { HostReport } from '../../../src/clock/core/host-clock/host-report.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { hostProfile, profiles } from '../../../src/clock/core/profile.js';
 import { readingAt } from '../../../src/clock/core/reading.js';

@@ -17,7 +17,8 @@ for (const release of Object.values(RELEASES))
       client.on('error', ({ code }) => errors.push(code));
       await client.permitted(30_000);
       t.is(cluster.sentAway, 4);
-      t.deepEqual(new Set(errors), new Set(['OVERLOADED']));
+      // From the second release on, being told to come back later is no error.
+      t.deepEqual(new Set(errors), new Set(release === RELEASES[5] ? ['OVERLOADED'] : []));
 
       cluster.broadcast({ kind: 'otherProgram', node: 'n2' });
       const before = client.lastCertificate()?.sequence ?? 0;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 
 function completer(program: string): (line: string) => string {
-  const file = join(import.meta.dirname, '..', '..', 'cmd', `${program}.js`);
+  const file = join(import.meta.dirname, '../../../cmd', `${program}.js`);
   const script = execFileSync(process.execPath, [file, 'completion', 'bash'], { encoding: 'utf8' });
   const tab = `COMP_WORDS=(${program} "$@"); COMP_CWORD=$#; _${program}; echo "\${COMPREPLY[*]}"`;
   return (line) =>

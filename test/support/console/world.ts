@@ -45,7 +45,7 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
       lastResults: lastResultsOf(authority, view.device),
     }));
   // Entries without texts or documents need nothing of a node but its state.
-  const register = new ServedRegister({ authority, options: { environment: {} } } as NodeCore);
+  const register = new ServedRegister({ authority, options: { environment: {} } } as unknown as NodeCore);
   node.doors.register.entries = (wish) => register.entries(wish);
   node.doors.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
   // As a node below version 7 answers.

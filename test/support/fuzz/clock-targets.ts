@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseChronyConf } from '../../../src/clock/core/host/chrony-conf.js';
+import { parseChronyConf } from '../../../src/clock/core/host-clock/chrony-conf.js';
 import { decodeChronydReply, toChronyFloat } from '../../../src/clock/core/packets/chronyd-packets.js';
 import type { ChronydRequest } from '../../../src/clock/core/packets/chronyd-packets.js';
-import { hostTests, judgeHostReport } from '../../../src/clock/core/host/host-report.js';
+import { hostTests, judgeHostReport } from '../../../src/clock/core/host-clock/host-report.js';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
 import {
   MAX_PACKET_BYTES,

@@ -5,7 +5,7 @@ import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '../../../src/time/types.js';
 import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
 import { S } from '../authority/cluster.js';
-import { AuditedDevice, DAY } from './audited-device.js';
+import { DAY, type AuditedDevice } from './audited-device.js';
 import { makeToken, unitCertificate } from './token-maker.js';
 
 export const unitKey = generateKey('ecdsa-p256');

@@ -229,8 +229,10 @@ const enter = command(
       const { found, size } = await readDoubts(connection, session);
       return { next: orderToEnter(found, size), leap: await approvedLeapTable(connection) };
     });
-    if (next === null)
-      return print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
+    if (next === null) {
+      print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
+      return;
+    }
     const { doubts, logSize } = next;
     return submitOrder(flags, session, next, null, [
       ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),

@@ -14,7 +14,7 @@ import {
 } from '../../../../src/register/incidents.js';
 import { NS_PER_S, taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { integerOf, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { integerOf } from '../../../../src/verify/log/audit-records.js';
 import { concernsDevice, type Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { foundTable, recordJson, seen, tellOfReading } from '../audit/index.js';
 import { certificatesTable, doubtJson, doubtSentence, readDoubts } from '../doubt/text.js';

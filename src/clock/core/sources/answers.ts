@@ -8,7 +8,7 @@
 import { taiMinusUtcAt } from '../../../time/leap-table.js';
 import { durNs, taiNs, type ReferenceAnomaly } from '../../../time/types.js';
 import type { RejectionTest } from '../events.js';
-import type { HostReport } from '../host/host-report.js';
+import type { HostReport } from '../host-clock/host-report.js';
 import type { LeapKeeper } from '../leap/leap-keeper.js';
 import { MonitorPanel } from './monitor-panel.js';
 import { observe, type MonitorView } from './monitors.js';

@@ -4,7 +4,7 @@ import type { LeapTable } from '../../../time/leap-table.js';
 import type { MonoNs } from '../../../time/types.js';
 import { questionsLeft } from '../budget.js';
 import type { RejectionTest, SourceRole, TroubleCode } from '../events.js';
-import { judgeHostReport, type HostReport, type HostTest } from '../host/host-report.js';
+import { judgeHostReport, type HostReport, type HostTest } from '../host-clock/host-report.js';
 import { nearLeap } from '../leap/leap-policy.js';
 import type { SourceMemory } from '../memory.js';
 import type { MonitorView } from './monitors.js';
