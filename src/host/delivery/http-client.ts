@@ -6,6 +6,7 @@
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
+import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { hostOf, openTunnel, proxyFor, type Variables } from './proxy.js';
 
@@ -54,7 +55,10 @@ export async function httpExchange(url: URL, request: HttpRequest): Promise<Http
 async function routeTo(url: URL, { ca, signal, variables }: HttpRequest): Promise<RequestOptions> {
   const proxy = proxyFor(url, variables);
   if (proxy === null) return { agent: false, ca };
-  const socket = await openTunnel(proxy, url, { ca, signal });
+  const tunnel = await openTunnel(proxy, url, { ca, signal });
+  // Node 24 and 26 hang up on a connected socket that has unread bytes, which a fast server's TLS handshake can be by the time the request
+  // takes the socket. They do not look inside a plain stream.
+  const socket = Duplex.from({ readable: tunnel, writable: tunnel });
   const host = hostOf(url);
   // RFC 6066 §3 allows no IP address as the server name. The certificate is checked against `host` in both cases.
   return { createConnection: () => connect({ socket, host, ca, servername: isIP(host) === 0 ? host : '' }) };

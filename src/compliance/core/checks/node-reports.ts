@@ -43,13 +43,11 @@ export const byReport = (
         const more = { records: [record], remedy: [REPORT_NOW] };
         return [red('no daily report in the last two days', '直近 2 日間の日次報告がありません', more)];
       }
-      return [check(readNodeReport(record.fields), scene, id)]
-        .flat()
-        .map((found) => ({
-          ...found,
-          basis: found.basis ?? 'observed',
-          records: [record.leaf, ...found.records],
-        }));
+      return [check(readNodeReport(record.fields), scene, id)].flat().map((found) => ({
+        ...found,
+        basis: found.basis ?? 'observed',
+        records: [record.leaf, ...found.records],
+      }));
     }),
   );
 
