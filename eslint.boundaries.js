@@ -3,7 +3,7 @@
 // test/quick/lint/boundaries.test.ts plants a violation of each kind and expects it to be reported.
 
 /**
- * Room → rooms that it may import. Arrows point one way; see docs/architecture.md. `cmd` holds the programs, the others are
+ * Room → rooms that it may import. Arrows point one way; see docs/internals/architecture.md. `cmd` holds the programs, the others are
  * folders of `src`.
  */
 const foundation = ['time', 'base', 'verify'];

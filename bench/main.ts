@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- NAME`: measurements of whole clusters of real processes. Results are JSON, one object a line, on
- * standard output; progress and explanations go to standard error. See docs/benchmarks.md.
+ * standard output; progress and explanations go to standard error. See docs/reference/benchmarks.md.
  */
 
 import { setFlagsFromString } from 'node:v8';

@@ -7,7 +7,7 @@
 #
 # Have Kubernetes encrypt its secrets: this one holds the keys and their passphrase.
 #
-# WHAT TIME NEEDS. A container has no clock of its own, so all that docs/operator.md asks of a host holds for the machine below it:
+# WHAT TIME NEEDS. A container has no clock of its own, so all that docs/guides/operator.md asks of a host holds for the machine below it:
 # - Its chronyd runs with deploy/chrony.conf, and has settled before the first start. Where you cannot configure it, as in most managed
 #   services, nothing bounds the rate of the clock that taad measures by, and the intervals that it certifies may be false.
 # - The machine is neither paused nor migrated while it runs, and the container is never checkpointed.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes, in the current directory, all that a new cluster needs: two roots, the keys and certificates of nodes and people, the
-# signed genesis, an archive for each site, and the configuration of taactl. docs/operator.md says what becomes of them.
+# signed genesis, an archive for each site, and the configuration of taactl. docs/guides/operator.md says what becomes of them.
 #
 # Copy this file, change what stands above the line, and run it ("bash new-cluster.sh") on a machine without a network. Nothing
 # that exists is overwritten: if it ended early, begin in an empty directory.

@@ -1,5 +1,5 @@
 # Configuration of a taad node: every key, those that may be left out with their defaults ("#key"). Install it as
-# /etc/taad/taad.yaml; docs/operator.md says how. "taad --check-config FILE" checks it; an unknown key is an error.
+# /etc/taad/taad.yaml; docs/guides/operator.md says how. "taad --check-config FILE" checks it; an unknown key is an error.
 # Relative paths start at the directory of this file. After a change, restart the node; a new TLS certificate needs none.
 # Whatever could change a verdict or a record is policy of the whole cluster (taactl policy), and has no key here.
 
@@ -91,7 +91,7 @@ notices:
   # Your name on the monthly reports; without it, that of the cluster.
   issuer: Example TAA
   # "tls" is starttls, implicit or none. The file of the account has two lines, name and password; without one, none is used.
-  # "taactl notice test" tries these settings from every node. docs/service.md explains them, and these others:
+  # "taactl notice test" tries these settings from every node. docs/guides/service.md explains them, and these others:
   #   ca: FILE         a private CA of the mail server, trusted beside the public ones
   #   greeting: NAME   the name after EHLO; by default the host's name, or the sender's domain if that has no dot
   #   oauth2: { tokenUrl: URL, clientId: ID, clientSecretFile: FILE, scope: SCOPE, user: MAILBOX }   in place of accountFile

@@ -2,7 +2,7 @@
 // server: one program without dependencies and native code, and one file of types. Both come from the same sources as taa/sdk.
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine } from './command-line.js';
 import { packFolder } from './pack-folder.js';
@@ -143,22 +143,27 @@ function manifest() {
   };
 }
 
-const guides = ['sdk.md', 'sdk.ja.md', 'error-reasons.md'];
+/** The pages of the package, by their paths in docs/. The package keeps them in one folder. */
+const guides = {
+  'guides/sdk.md': 'sdk.md',
+  'ja/sdk.md': 'sdk.ja.md',
+  'reference/error-reasons.md': 'error-reasons.md',
+};
 
 /** As it reads in this package: with its name in the programs, and without links to pages that are not in it. */
-const asPacked = (guide) =>
-  guide
+const asPacked = (path) =>
+  readFileSync(join(root, 'docs', path), 'utf8')
     .replaceAll("from 'taa/sdk'", "from 'taa-sdk'")
-    .replaceAll(/\[([^\]]+)\]\((?!https:)([^)#]+)[^)]*\)/g, (link, text, file) =>
-      guides.includes(file) ? link : text,
-    );
+    .replaceAll(/\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g, (_, text, file, section) => {
+      const name = guides[posix.join(posix.dirname(path), file)];
+      return name === undefined ? text : `[${text}](${name}${section})`;
+    });
 
 function copyDocuments() {
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'pack-sdk.md'), join(folder, 'README.md'));
   mkdirSync(join(folder, 'docs'));
-  for (const name of guides)
-    write(join('docs', name), asPacked(readFileSync(join(root, 'docs', name), 'utf8')));
+  for (const [path, name] of Object.entries(guides)) write(join('docs', name), asPacked(path));
 }
 
 build();

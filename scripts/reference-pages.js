@@ -103,7 +103,7 @@ function methodsText(paths) {
     .join('; ');
 }
 
-/** How many must sign: docs/formats.md, "Orders that several people sign". */
+/** How many must sign: docs/reference/formats.md, "Orders that several people sign". */
 const signatures = { atOnce: 'one', permits: '`permits`', routine: '`routine`' };
 
 /** Orders that differ in nothing but their names share a row. */
@@ -134,7 +134,7 @@ ${made('src/rpc/access.ts` and `src/authority/orders/')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
 of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the
-role subscriber is for the [people of a subscriber](subscriber.md).
+role subscriber is for the [people of a subscriber](../guides/subscriber.md).
 
 ${table(['Listener', 'Roles', 'Methods'], rows)}
 
@@ -168,7 +168,7 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 
 /** Each page by its name in docs/, as a function that writes it. */
 export const referencePages = {
-  'error-reasons.md': errorReasons,
-  'metrics.md': metrics,
-  'access.md': accessRules,
+  'reference/error-reasons.md': errorReasons,
+  'reference/metrics.md': metrics,
+  'reference/access.md': accessRules,
 };

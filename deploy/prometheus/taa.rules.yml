@@ -26,42 +26,42 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alert: TaaNodeDown
         expr: up{job=~"taa.*"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} does not answer. Start it, or repair its power or network.'
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alert: TaaNoLeader
         expr: max by (job) (taa_raft_has_leader) == 0 or max by (job) (up{job=~"taa.*"}) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} has no leader: nothing is certified. Bring back any node or link.'
-          runbook: docs/troubleshooting.md#the-majority-is-lost
+          runbook: docs/guides/troubleshooting.md#the-majority-is-lost
       - alert: TaaOneMoreLossStopsService
         expr: max by (job, site) (taa_raft_critical_site) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'If the site {{ $labels.site }} is lost now, the service stops. Bring back the nodes that are down.'
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alert: TaaNotPublished
         expr: max by (job) (taa_node_impairment{reason="NOT_PUBLISHED"}) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alert: TaaNodeImpaired
         expr: taa_node_impairment{reason!~"CLOCK_.+|NOT_PUBLISHED"} == 1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} does not do all of its work: {{ $labels.reason }}.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
 
       - alert: TaaClockDoesNotServe
         expr: taa_node_impairment{reason=~"CLOCK_.+"} == 1
@@ -69,42 +69,42 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} does not serve ({{ $labels.reason }}): the node measures nothing.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockInHoldover
         expr: taa_clock_state{state="holdover"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockBeyondAlarmLimit
         expr: taa_clock_uncertainty_seconds >= ignoring (limit) taa_clock_limit_seconds{limit="alarm"}
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockNearStopLimit
         expr: instance:taa_clock_uncertainty:ratio_of_stop >= 0.8
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The uncertainty of the clock of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of the limit beyond which it measures nothing.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClocksContradict
         expr: taa_clock_peer_verdict{verdict="disagree"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'The clocks of {{ $labels.instance }} and {{ $labels.peer }} contradict each other. Compare their references.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaLeapTableEnds
         expr: taa_clock_leap_table_left_days < 60
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: 'The leap-seconds.list of {{ $labels.instance }} ends in {{ $value }} days. Install and approve a new one.'
-          runbook: docs/troubleshooting.md#the-clock
+          runbook: docs/guides/troubleshooting.md#the-clock
 
       # For a day, because what happened once is not over.
       - alert: TaaMembersContradict
@@ -112,14 +112,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaTsaWithoutCertificate
         expr: job_state:taa_audit_devices:leader{state=~"expired|failed"} > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}).'
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
       - alert: TaaOrderWaits
         expr: max by (job) (taa_node_waiting_orders) > 0
@@ -127,7 +127,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Orders of {{ $labels.job }} that wait for another signature: {{ $value }}. See taactl approval list.'
-          runbook: docs/troubleshooting.md#when-something-is-wrong
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
       # Every node knows the age, so this also fires if the leader does not even try.
       - alert: TaaNoticeWaits
@@ -136,7 +136,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A notice of {{ $labels.job }} has not reached a subscriber for {{ $value | humanizeDuration }}. taactl status says why.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       # The node calls this alarm off when the notices leave.
       - alert: TaaNoticesBlocked
         expr: taa_node_alarm_age_seconds{code="NOTICES_WAIT"}
@@ -144,14 +144,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot send notices until somebody acts. taactl status says why.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       # For a day: a refused notice waits no longer, so no other alert shows it.
       - alert: TaaNoticeRefused
         expr: taa_node_alarm_age_seconds{code="NOTICE_REFUSED"} < 86400
         labels: { severity: warning }
         annotations:
           summary: 'A contact of a subscriber has refused a notice. The journal of {{ $labels.instance }} says which one.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
 
       # One alert, not eighty on the first day.
       - alert: TaaCriteriaNotMet
@@ -160,7 +160,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Criteria for which {{ $labels.job }} has no evidence: {{ $value }}. See taactl compliance status.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       # Route it by its label "responsible".
       - alert: TaaEntryDue
         expr: max by (job, entry, kind, responsible, colour) (taa_compliance_due_entry) == 1
@@ -168,7 +168,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Entry {{ $labels.entry }} of the register ({{ $labels.kind }}) is {{ $labels.colour }}. See taactl register show {{ $labels.entry }}.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
 
       # The limits at which the node itself begins to warn, and to raise alarms.
       - alert: TaaCertificateEnds
@@ -177,17 +177,17 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaCertificateEndsSoon
         expr: taa_node_certificate_left_days < 30
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaDiskNearlyFull
         expr: taa_storage_data_directory_free_bytes < 4 * 2^30 or taa_storage_data_directory_free_bytes < 0.1 * taa_storage_data_directory_size_bytes
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. The disks of the other nodes fill alike.'
-          runbook: docs/troubleshooting.md#alarms
+          runbook: docs/guides/troubleshooting.md#alarms

@@ -147,7 +147,7 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: 'Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
   - name: one node is lost, and one of the two others would be one too many
     interval: 1m
@@ -164,14 +164,14 @@ tests:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka does not answer. Start it, or repair its power or network.'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alertname: TaaOneMoreLossStopsService
         eval_time: 10m
         exp_alerts:
           - exp_labels: { job: taa, site: fukuoka, severity: critical }
             exp_annotations:
               summary: 'If the site fukuoka is lost now, the service stops. Bring back the nodes that are down.'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - { alertname: TaaNoLeader, eval_time: 10m, exp_alerts: [] }
 
   - name: the nodes do not reach each other
@@ -188,7 +188,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/troubleshooting.md#the-majority-is-lost
+              runbook: docs/guides/troubleshooting.md#the-majority-is-lost
 
   - name: every node is down
     interval: 1m
@@ -202,7 +202,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/troubleshooting.md#the-majority-is-lost
+              runbook: docs/guides/troubleshooting.md#the-majority-is-lost
 
   - name: too few nodes sign the log, and one lacks records
     interval: 1m
@@ -216,7 +216,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa publishes nothing, so no audit ends. Too few nodes sign its log.'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - { alertname: TaaNodeImpaired, eval_time: 5m, exp_alerts: [] }
       - alertname: TaaNodeImpaired
         eval_time: 15m
@@ -224,7 +224,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, reason: CATCHING_UP, severity: warning }
             exp_annotations:
               summary: 'tokyo does not do all of its work: CATCHING_UP.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
 
   - name: a clock loses its reference, until it does not serve any more
     interval: 1m
@@ -247,7 +247,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, state: holdover, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
       - { alertname: TaaClockBeyondAlarmLimit, eval_time: 12m, exp_alerts: [] }
       - alertname: TaaClockBeyondAlarmLimit
         eval_time: 18m
@@ -255,7 +255,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo is only certain to 15ms, the alarm limit of the policy.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
       - { alertname: TaaClockNearStopLimit, eval_time: 40m, exp_alerts: [] }
       - alertname: TaaClockNearStopLimit
         eval_time: 48m
@@ -263,14 +263,14 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'The uncertainty of the clock of tokyo is at 90% of the limit beyond which it measures nothing.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
       - alertname: TaaClockDoesNotServe
         eval_time: 70m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, reason: CLOCK_OUT_OF_TOLERANCE, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo does not serve (CLOCK_OUT_OF_TOLERANCE): the node measures nothing.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
 
   - name: two clocks contradict each other, and a node writes what another one never measured
     interval: 1m
@@ -294,14 +294,14 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, peer: osaka, verdict: disagree, severity: warning }
             exp_annotations:
               summary: 'The clocks of tokyo and osaka contradict each other. Compare their references.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
       - alertname: TaaMembersContradict
         eval_time: 10m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, code: FORGED_MEASUREMENT, severity: critical }
             exp_annotations:
               summary: 'tokyo saw a member break the rules (FORGED_MEASUREMENT). Its journal says which one.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
 
   - name: the lease of two TSAs has run out; a follower does not know the newest audits
@@ -318,7 +318,7 @@ tests:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
   - name: what ends, and what is full
     interval: 1m
@@ -355,32 +355,32 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
               summary: 'The leap-seconds.list of tokyo ends in 59 days. Install and approve a new one.'
-              runbook: docs/troubleshooting.md#the-clock
+              runbook: docs/guides/troubleshooting.md#the-clock
       - alertname: TaaCertificateEnds
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, certificate: tls, severity: warning }
             exp_annotations:
               summary: 'The tls certificate of tokyo ends in 59 days. Renew it.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - alertname: TaaCertificateEndsSoon
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, certificate: issuing, severity: critical }
             exp_annotations:
               summary: 'The issuing certificate of tokyo ends in 29 days. Renew it now.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - alertname: TaaDiskNearlyFull
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
               summary: 'Only 3GiB are free for the data of osaka. The disks of the other nodes fill alike.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'Only 5GiB are free for the data of tokyo. The disks of the other nodes fill alike.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
 
   - name: an order waits for a second signature
     interval: 1m
@@ -394,7 +394,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Orders of taa that wait for another signature: 1. See taactl approval list.'
-              runbook: docs/troubleshooting.md#when-something-is-wrong
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
   - name: the paper of a building has expired
     interval: 1m
@@ -410,7 +410,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Criteria for which taa has no evidence: 1. See taactl compliance status.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - alertname: TaaEntryDue
         eval_time: 80m
         exp_alerts:
@@ -425,7 +425,7 @@ tests:
               }
             exp_annotations:
               summary: 'Entry 7 of the register (fire-alarm) is red. See taactl register show 7.'
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
 
   - name: the mail account is rejected for two hours, and then one address is refused
     interval: 1m
@@ -454,14 +454,14 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICES_WAIT }
             exp_annotations:
               summary: tokyo cannot send notices until somebody acts. taactl status says why.
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - eval_time: 90m
         alertname: TaaNoticeWaits
         exp_alerts:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A notice of taa has not reached a subscriber for 1h 30m 0s. taactl status says why.
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms
       - { eval_time: 130m, alertname: TaaNoticeWaits, exp_alerts: [] }
       - { eval_time: 130m, alertname: TaaNoticesBlocked, exp_alerts: [] }
       - eval_time: 130m
@@ -470,4 +470,4 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICE_REFUSED }
             exp_annotations:
               summary: A contact of a subscriber has refused a notice. The journal of tokyo says which one.
-              runbook: docs/troubleshooting.md#alarms
+              runbook: docs/guides/troubleshooting.md#alarms

@@ -1,5 +1,5 @@
 /**
- * Why a command was refused: one closed list, recorded with every refusal (docs/formats.md). A reason is never renamed
+ * Why a command was refused: one closed list, recorded with every refusal (docs/reference/formats.md). A reason is never renamed
  * or reused. A refused command changes nothing but adds the record of its refusal, which holds the reason and not the
  * text: programs may word it differently.
  */

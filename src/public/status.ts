@@ -1,5 +1,5 @@
 /**
- * The status for everybody, as a signed file (docs/formats.md, "Status for everybody"). One of the staff signs what the nodes told them.
+ * The status for everybody, as a signed file (docs/reference/formats.md, "Status for everybody"). One of the staff signs what the nodes told them.
  * The type has no place for a TSA, a subscriber or anybody's own words, so none can get out.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Who may call what: method × listener × role. What is not listed is refused. docs/access.md is made from it.
+ * Who may call what: method × listener × role. What is not listed is refused. docs/reference/access.md is made from it.
  *
  * A client can read only what contains no data of other clients: checkpoints, consistency proofs, tiles of hashes, and the
  * receipts and doubts of its own device (checked in log-service.ts). The people of subscribers have a service of their own, and no call of another

@@ -1,13 +1,13 @@
 /**
  * The error class of the SDK, beside InterlockClosedError. Its message begins with the code and ends with the remedy, so
- * that a log line alone says what to do. The codes are stable: those of docs/error-reasons.md and the ones below.
+ * that a log line alone says what to do. The codes are stable: those of docs/reference/error-reasons.md and the ones below.
  */
 
 import { isErrorReason, reasonInfo } from '../wire/reasons.js';
 import type { ErrorReason } from '../wire/reasons.js';
 
 const ownRemedies = {
-  OPTIONS_INVALID: 'Correct the named option; docs/sdk.md describes each.',
+  OPTIONS_INVALID: 'Correct the named option; docs/guides/sdk.md describes each.',
   GENESIS_INVALID: 'Use the genesis file of this cluster, unchanged, as its operator handed it out.',
   CREDENTIAL_INVALID:
     'Use a certificate that the CA of this cluster issued for taa://<cluster>/client/<name>, and its key, both as PEM.',

@@ -27,7 +27,7 @@ export interface StoredFailure {
   /** Number of the audit; 0 if it had none yet. */
   readonly sequence: number;
   readonly verdict: 'fail' | 'inconclusive' | 'voided';
-  /** A code of docs/error-reasons.md. */
+  /** A code of docs/reference/error-reasons.md. */
   readonly reason: string;
   /** The clock of the TSA − UTC(NICT) lay in [low, high]; both 0 if nothing was measured. Unit: ns, in decimal digits. */
   readonly lowNs: string;

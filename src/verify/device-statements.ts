@@ -1,5 +1,5 @@
 /**
- * What an audited device signs with the key of its TLS certificate (docs/formats.md), and the check that a node's
+ * What an audited device signs with the key of its TLS certificate (docs/reference/formats.md), and the check that a node's
  * testimony about the device agrees with it. Every node makes this check during apply, and an auditor makes it again
  * years later.
  */

@@ -106,7 +106,7 @@ export interface OutcomeMessage {
    */
   readonly sequence: number;
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
-  /** Why there is no certificate (docs/error-reasons.md); empty if there is one. */
+  /** Why there is no certificate (docs/reference/error-reasons.md); empty if there is one. */
   readonly reason: string;
   /** The audited clock − UTC(NICT) lies in [low, high]; both 0 if nothing was measured. Unit: ns. */
   readonly low: DurNs;

@@ -1,6 +1,6 @@
 /**
  * The closed list of error reasons, used in google.rpc.ErrorInfo.reason, AuditOutcome.reason, GoingAway.reason and the
- * impairments of a node. docs/error-reasons.md is made from it. A reason is never renamed, nor used for anything else.
+ * impairments of a node. docs/reference/error-reasons.md is made from it. A reason is never renamed, nor used for anything else.
  *
  * `retryable` promises: the same call may succeed later or on another node without anyone changing anything, and
  * repeating it does no harm (commands and audits are exactly-once by their nonce or request number).
@@ -173,7 +173,8 @@ export const reasons = {
   }),
   ROLE_NOT_ALLOWED: call('PERMISSION_DENIED', 'final', {
     meaning: "The role in the caller's certificate does not allow this call on this listener.",
-    remedy: 'Use a certificate with a role that allows it (docs/access.md), and the listener that serves it.',
+    remedy:
+      'Use a certificate with a role that allows it (docs/reference/access.md), and the listener that serves it.',
   }),
   CLIENT_NOT_REGISTERED: call('PERMISSION_DENIED', 'final', {
     meaning: 'No device is registered for this identity.',
@@ -316,7 +317,7 @@ export const reasons = {
     meaning:
       'The signed statement does not contain the readings that the client sent, or is for another audit, or its signature is wrong.',
     remedy:
-      'Sign exactly the readings that were sent, with the key of the registered certificate (docs/formats.md).',
+      'Sign exactly the readings that were sent, with the key of the registered certificate (docs/reference/formats.md).',
   }),
   READINGS_INCONSISTENT: audit('final', {
     meaning: 'The readings contradict each other, or the signed statement.',

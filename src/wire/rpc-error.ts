@@ -25,7 +25,7 @@ const MAX_DETAIL = 600;
 
 export class RpcError extends Error {
   override readonly name = 'RpcError';
-  /** From the closed list of docs/error-reasons.md. */
+  /** From the closed list of docs/reference/error-reasons.md. */
   readonly reason: ErrorReason;
   /** The same as `reason`; all error classes of this project have a `code`. */
   readonly code: ErrorReason;

@@ -1,4 +1,4 @@
-"""The bracket: answers for a moment, by the audits around it (docs/formats.md, "Bracket")."""
+"""The bracket: answers for a moment, by the audits around it (docs/reference/formats.md, "Bracket")."""
 
 from typing import NamedTuple
 

@@ -1,4 +1,4 @@
-"""The doubts file: what was found out later about a device's evidence (docs/formats.md, "Doubts")."""
+"""The doubts file: what was found out later about a device's evidence (docs/reference/formats.md, "Doubts")."""
 
 from typing import NamedTuple
 

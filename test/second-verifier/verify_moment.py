@@ -4,7 +4,7 @@
 
 Prints one line of JSON for each moment: whether the clock was vouched for, whether issuing was permitted, whether that is
 settled, and the answer.
-Exit status: 0 answered, 4 refused. Like verify_receipt.py, it was written from docs/formats.md.
+Exit status: 0 answered, 4 refused. Like verify_receipt.py, it was written from docs/reference/formats.md.
 """
 
 import json

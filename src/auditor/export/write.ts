@@ -1,5 +1,5 @@
 /**
- * The folder for an examiner: the table as pages, each record that it names with its proof, and the documents (docs/formats.md). The
+ * The folder for an examiner: the table as pages, each record that it names with its proof, and the documents (docs/reference/formats.md). The
  * manifest is written last, so that a folder which was not finished does not verify.
  */
 

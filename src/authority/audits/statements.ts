@@ -68,7 +68,7 @@ export interface StatementCodec {
   ): string | null;
 }
 
-/** The form of docs/formats.md: our schema in CMS SignedData. */
+/** The form of docs/reference/formats.md: our schema in CMS SignedData. */
 export const statementCodec: StatementCodec = {
   encode: encodeStatement,
   toBeSigned: statementToBeSigned,

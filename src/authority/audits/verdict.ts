@@ -15,7 +15,7 @@ import type { AuditPolicy, AuditSample, AuditVerdict, Judgement, MeasurementFact
 
 export { clockReason };
 
-/** Why a measurement is inconclusive: reasons from the closed list in docs/error-reasons.md. */
+/** Why a measurement is inconclusive: reasons from the closed list in docs/reference/error-reasons.md. */
 export type InconclusiveReason =
   | 'OFFSET_NOT_DECIDED'
   | 'DELAY_TOO_LONG'

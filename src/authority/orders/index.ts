@@ -193,7 +193,7 @@ const isSame = (a: unknown, b: string | Uint8Array): boolean =>
 /** Its statement names a client, and must not stand in the log. */
 export const namesClient = (name: OrderName): boolean => byName[name].namesClient === true;
 
-/** For the table of docs/access.md. */
+/** For the table of docs/reference/access.md. */
 export const orderRules = Object.values(kinds).map(({ command, keys, notes, record, roles, approval }) => ({
   command,
   keys,

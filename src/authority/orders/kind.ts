@@ -44,7 +44,7 @@ interface Rules<N extends string, V> {
   readonly since?: number;
   /** The state machine version that these values need, if a later one than the order itself. */
   readonly needs?: (order: V) => number;
-  /** For its row in docs/access.md: what the name of a field does not say, in Markdown. */
+  /** For its row in docs/reference/access.md: what the name of a field does not say, in Markdown. */
   readonly notes?: { readonly [K in keyof V]?: string };
   /** Who may give it. */
   readonly roles: readonly PersonRole[];

@@ -1,5 +1,5 @@
 /**
- * Checks that this host's clock is disciplined (accreditation criterion S5, docs/criteria.md), and that it is slewed slowly
+ * Checks that this host's clock is disciplined (accreditation criterion S5, docs/guides/criteria.md), and that it is slewed slowly
  * enough for what the TAA clock assumes about the oscillator. Reads chronyd's configuration file and queries its command port;
  * changes nothing.
  */

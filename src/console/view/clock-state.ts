@@ -5,7 +5,7 @@ import { inBoth, translated, type Language } from './language.js';
 import { badge } from './parts.js';
 
 export interface ClockNow {
-  /** As in docs/clock.md: synchronised, holdover, … */
+  /** As in docs/internals/clock.md: synchronised, holdover, … */
   readonly state: string;
   /** UTC(NICT) lies within ± this of the served time; null while none is served. Unit: ns. */
   readonly bound: number | null;

@@ -13,7 +13,7 @@ import type { Attempt, Envelope, Transport } from './transport.js';
 const TIMEOUT_MS = 30_000;
 /** Signed before the body, so that the signature can stand for nothing else. */
 const domain = bytesOf('taa notice v1\0');
-/** The statuses by which a subscriber's server refuses a notice permanently, as docs/subscriber.md promises. */
+/** The statuses by which a subscriber's server refuses a notice permanently, as docs/guides/subscriber.md promises. */
 const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
 
 export interface WebhookOptions {

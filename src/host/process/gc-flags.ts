@@ -7,7 +7,7 @@
  *
  * The V8 of Node 24 has a limit of its own for such buffers, which no growth of the heap moves: a load of messages was nothing but full
  * collections. Its next release counts them with the heap again, and here a flag does; but only while other threads free the buffers and
- * mark the heap. docs/benchmarks.md has the gain.
+ * mark the heap. docs/reference/benchmarks.md has the gain.
  */
 
 const is24 = (version: string): boolean => Number.parseInt(version, 10) === 24;

@@ -1,6 +1,6 @@
 /**
  * The monthly report of one subscriber: what the log up to a named leaf says of a month. These bytes are the report; pages and
- * tables are made from them and name their hash (docs/formats.md). They hold opaque ids and no names, so that they can be kept as
+ * tables are made from them and name their hash (docs/reference/formats.md). They hold opaque ids and no names, so that they can be kept as
  * they are when a name has to be erased.
  *
  * From the declarations below follow the types, how the bytes are read and how they are written.

@@ -1,4 +1,4 @@
-/** The one answer to a question about a moment or a certificate, from the answers to its parts (docs/formats.md, "The answer"). */
+/** The one answer to a question about a moment or a certificate, from the answers to its parts (docs/reference/formats.md, "The answer"). */
 
 import type { LeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';

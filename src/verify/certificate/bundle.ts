@@ -79,7 +79,7 @@ export type BundleRefusalCode =
 
 export interface BundleRefusal {
   readonly ok: false;
-  /** Every reason found, the most fundamental first (docs/formats.md, "A certificate with its receipt"). */
+  /** Every reason found, the most fundamental first (docs/reference/formats.md, "A certificate with its receipt"). */
   readonly codes: readonly BundleRefusalCode[];
   readonly message: string;
 }

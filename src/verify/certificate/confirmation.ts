@@ -1,6 +1,6 @@
 /**
  * The statement extension with the evidence for the auditor's clock: how the measurement was confirmed, and what the
- * other nodes and the monitor sources said of the clock and its reference (docs/formats.md).
+ * other nodes and the monitor sources said of the clock and its reference (docs/reference/formats.md).
  *
  * Older statements do not have it. Older verifiers ignore it, because it is not critical.
  */

@@ -1,5 +1,5 @@
 /**
- * The contents of a time-audit statement (docs/formats.md). Durations are whole nanoseconds; differences are *audited −
+ * The contents of a time-audit statement (docs/reference/formats.md). Durations are whole nanoseconds; differences are *audited −
  * auditor*.
  */
 

@@ -1,6 +1,6 @@
 /**
  * The time-audit statement: what a Time Assessment Authority certifies about one audit of one clock, in DER of our own
- * extensible schema (docs/formats.md). A statement has exactly one encoding, and one that contradicts itself is neither
+ * extensible schema (docs/reference/formats.md). A statement has exactly one encoding, and one that contradicts itself is neither
  * encoded nor decoded.
  */
 

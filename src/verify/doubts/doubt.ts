@@ -1,6 +1,6 @@
 /**
  * A doubt: something that became known later and that evidence from a certain period can no longer be relied on for. `doubtsAbout` is
- * the only place that decides whether a certificate or a moment is in doubt (docs/formats.md, "Doubts").
+ * the only place that decides whether a certificate or a moment is in doubt (docs/reference/formats.md, "Doubts").
  */
 
 import { equalBytes } from '../../base/bytes.js';

@@ -103,7 +103,7 @@ const MAX_DER_BYTES = 1 << 16;
 const MAX_LEAF_BYTES = 0xffff;
 const MAX_CHAIN = 8;
 
-/** The file that `taactl cert` and the SDK store (docs/formats.md, "Receipt bundle"). Inverse of `decodeReceipt`. */
+/** The file that `taactl cert` and the SDK store (docs/reference/formats.md, "Receipt bundle"). Inverse of `decodeReceipt`. */
 export function encodeReceipt(bundle: ReceiptBundle): Uint8Array {
   return encode({
     v: RECEIPT_VERSION,

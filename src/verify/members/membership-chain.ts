@@ -10,7 +10,7 @@
  *
  * So neither new cosigners, nor a stolen leader, nor an order that the cluster refused can make anybody a cosigner. A
  * removed node cannot complete a quorum any more, because the remaining nodes now sign checkpoints that name a
- * membership without it. docs/formats.md says what remains possible.
+ * membership without it. docs/reference/formats.md says what remains possible.
  */
 
 import { CborError, encode, type CborObject } from '../../base/cbor.js';

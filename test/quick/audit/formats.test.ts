@@ -1,4 +1,4 @@
-/** The golden files of docs/formats.md: written once, read back for ever. A change of a byte here is a change of format. */
+/** The golden files of docs/reference/formats.md: written once, read back for ever. A change of a byte here is a change of format. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -92,10 +92,10 @@ test('the golden recovery file is read and encodes to the same bytes', (t) => {
 });
 
 test('the pages about formats name every record type, command and order', (t) => {
-  const evidence = ['formats.md', 'access.md']
+  const evidence = ['reference/formats.md', 'reference/access.md']
     .map((page) => readFileSync(fixture(`../../docs/${page}`), 'utf8'))
     .join();
-  const internal = readFileSync(fixture('../../docs/node-formats.md'), 'utf8');
+  const internal = readFileSync(fixture('../../docs/internals/node-formats.md'), 'utf8');
   for (const name of [...recordCatalogue.map(({ type }) => type), ...orderNames])
     t.true(evidence.includes(`\`${name}\``), name);
   for (const name of testimonyKinds) t.true(internal.includes(`\`${name}\``), name);

@@ -39,8 +39,8 @@ const keeper = (list: LeapTable, ...entries: readonly (-1 | 0 | 1)[]): LeapKeepe
 
 // ---- the decision --------------------------------------------------------------------------------------------------
 
-test('the examples in docs/clock.md are what the code decides', (t) => {
-  const docs = readFileSync(join(import.meta.dirname, '../../../../docs/clock.md'), 'utf8');
+test('the examples in docs/internals/clock.md are what the code decides', (t) => {
+  const docs = readFileSync(join(import.meta.dirname, '../../../../docs/internals/clock.md'), 'utf8');
   const [, table = ''] = docs.split('| list | leap indicators | operator | decision |');
   const examples = (table.split('\n\n')[0] ?? '').split('\n').slice(2);
   t.true(examples.length >= 6);

@@ -35,7 +35,7 @@ const complete = [
   ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT'],
 ];
 
-for (const guide of ['troubleshooting.md', 'troubleshooting.ja.md']) {
+for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {
   test(`alarms that ${guide} did not name left the operator alone`, (t) => {
     t.true(codes.size > 20, [...codes].join());
     const text = read('docs', guide);

@@ -164,7 +164,7 @@ test('every metric is described, named by area with its unit, and scraping twice
   }
 });
 
-test('the meaning of every metric is a sentence that fits a table (docs/metrics.md)', (t) => {
+test('the meaning of every metric is a sentence that fits a table (docs/reference/metrics.md)', (t) => {
   for (const { name, help } of new Metrics().list()) {
     t.regex(help, /^[A-Z0-9][^|\n]*\.$/, name);
   }

@@ -1,4 +1,4 @@
-/** The golden files of docs/formats.md that this room reads back. A change of a byte here is a change of format. */
+/** The golden files of docs/reference/formats.md that this room reads back. A change of a byte here is a change of format. */
 
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -13,7 +13,9 @@ import { hasOpenssl } from '../../support/openssl.js';
 const root = findPackageRoot();
 const documents = [
   ...readdirSync(root).filter((name) => name.endsWith('.md')),
-  ...readdirSync(join(root, 'docs')).map((name) => join('docs', name)),
+  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => join('docs', name)),
 ];
 const read = (name: string): string => readFileSync(join(root, name), 'utf8');
 
@@ -91,7 +93,7 @@ test('every link between the documents leads to a file and a section', (t) => {
   t.deepEqual(broken, []);
 });
 
-const formatPages = ['docs/formats.md', 'docs/node-formats.md'].map(read).join('\n');
+const formatPages = ['docs/reference/formats.md', 'docs/internals/node-formats.md'].map(read).join('\n');
 
 test('every section about formats that the interfaces refer to exists', (t) => {
   const folder = 'proto/taa/v1';
@@ -99,7 +101,7 @@ test('every section about formats that the interfaces refer to exists', (t) => {
     [
       ...read(join(folder, name))
         .replaceAll(/\n\s*\/\/ /g, ' ')
-        .matchAll(/\(docs\/(?:node-)?formats\.md, ([^)]*)\)/g),
+        .matchAll(/\(docs\/(?:reference\/|internals\/node-)formats\.md, ([^)]*)\)/g),
     ].map(([, section = '']) => section),
   );
   t.true(named.length > 10);
@@ -133,14 +135,14 @@ test('the pages about formats name the golden files: each one or, of a folder, s
 if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
 
 (hasOpenssl ? test : test.skip)(
-  'docs/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
+  'docs/guides/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
   (t) => {
     const directory = directoryFor(t, 'taa-auditor-');
     const golden = join(root, 'test/fixtures/v1');
     copyFileSync(join(golden, 'statement.cms'), join(directory, 'audit.p7m'));
     const anchor = encodePem('CERTIFICATE', readFileSync(join(golden, 'root.crt.der')));
     writeFileSync(join(directory, 'roots.crt'), anchor);
-    const [block = ''] = runnableBlocks('auditor.md', 'run-with-openssl');
+    const [block = ''] = runnableBlocks('guides/auditor.md', 'run-with-openssl');
     t.is(runInShell(block, directory).code, 0);
     t.regex(runInShell(block.replace('2026-11-18', '2029-11-18'), directory).err, /certificate has expired/);
   },
@@ -163,7 +165,7 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tsa
 openssl ts -reply -config tsa.cnf -queryfile 2026.tsq -signer tsa-roots.crt -inkey tsa.key -out 2026.tsr
 `;
 
-for (const document of ['auditor.md', 'auditor.ja.md']) {
+for (const document of ['guides/auditor.md', 'ja/auditor.md']) {
   (hasOpenssl ? test : test.skip)(
     `docs/${document}: an archive that was time-stamped shows any change`,
     (t) => {

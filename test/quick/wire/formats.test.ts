@@ -1,4 +1,4 @@
-/** The golden files of docs/formats.md that say what travels between programs, and what a TSA and a key directory hold. */
+/** The golden files of docs/reference/formats.md that say what travels between programs, and what a TSA and a key directory hold. */
 
 import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -106,8 +106,8 @@ test.serial('on day 1 nearly all is red, and the printed remedies mend it', asyn
   t.true(counts.green >= 68, JSON.stringify(counts));
   // Whether a node has to be asked for its report depends on how long the steps before have taken.
   for (const [guide, number] of [
-    ['criteria.md', /about (\d+) commands/],
-    ['criteria.ja.md', /約 (\d+) 個のコマンド/],
+    ['guides/criteria.md', /about (\d+) commands/],
+    ['ja/criteria.md', /約 (\d+) 個のコマンド/],
   ] as const) {
     const stated = Number(number.exec(readFileSync(join(findPackageRoot(), 'docs', guide), 'utf8'))?.[1]);
     t.true(

@@ -1,5 +1,5 @@
 /**
- * Follows docs/operator.md as a new operator would: packs the release, installs it, makes an authority and a genesis, takes each site its
+ * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes an authority and a genesis, takes each site its
  * archive, starts the nodes, and looks at the cluster. The blocks run as written, except for addresses and the source of time.
  * Tokyo has the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says.
  * No systemd runs: what it is told is written down, and the node is started by the command and under the account of its unit.
@@ -58,7 +58,7 @@ anyTest.after.always(() => {
 const network = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
 const sites = ['tokyo', 'osaka', 'fukuoka'] as const;
 const documented = ['192.0.2.1', '198.51.100.1', '203.0.113.1'];
-const [install = '', arrive = ''] = runnableBlocks('operator.md', 'run-as-root');
+const [install = '', arrive = ''] = runnableBlocks('guides/operator.md', 'run-as-root');
 const MACHINE_ID = '0123456789abcdef0123456789abcdef';
 
 let tokyo: OwnRoot;
@@ -194,7 +194,7 @@ async function allReady(): Promise<void> {
   if (ended !== undefined) throw new Error(`a node ended with ${String(ended.code)}: ${ended.said}`);
 }
 
-test('installed as docs/operator.md says, a site with the package and two with the image are a cluster', async (t) => {
+test('installed as docs/guides/operator.md says, a site with the package and two with the image are a cluster', async (t) => {
   const reference = await startReferenceServer();
   ends.push(() => void reference.stop());
   atOffice(
@@ -209,7 +209,7 @@ test('installed as docs/operator.md says, a site with the package and two with t
   );
   atOffice(arrive);
   t.deepEqual(toldSystemd(), ['enable --now taad']);
-  atOffice(runnableBlocks('operator.md')[0] ?? '');
+  atOffice(runnableBlocks('guides/operator.md')[0] ?? '');
   osaka = newPod('osaka');
   services = {
     tokyo: watched(startAsItsUnitSays()),

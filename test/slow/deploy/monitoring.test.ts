@@ -86,8 +86,8 @@ test('a panel asked for a metric or label that no node exports, and stayed empty
   ));
 
 test('every alert says what to do, how urgent it is, and which section of the guide helps', (t) => {
-  const sections = [...read('docs/troubleshooting.md').matchAll(/^#+ (.+)$/gm)].map(
-    ([, title = '']) => `docs/troubleshooting.md#${title.toLowerCase().replaceAll(' ', '-')}`,
+  const sections = [...read('docs/guides/troubleshooting.md').matchAll(/^#+ (.+)$/gm)].map(
+    ([, title = '']) => `docs/guides/troubleshooting.md#${title.toLowerCase().replaceAll(' ', '-')}`,
   );
   t.true(alerts.length > 10);
   for (const { alert, labels, annotations } of alerts) {

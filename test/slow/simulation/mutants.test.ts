@@ -19,9 +19,9 @@ test('every mutant still applies to the build', (t) => {
   }
 });
 
-const page = readFileSync('docs/testing.md', 'utf8');
+const page = readFileSync('docs/internals/testing.md', 'utf8');
 
-test('docs/testing.md says how soon each known bug is caught', (t) => {
+test('docs/internals/testing.md says how soon each known bug is caught', (t) => {
   const ids = [...controls, ...mutants].map(({ id }) => id);
   t.is(new Set(ids).size, ids.length);
   for (const { id } of mutants) t.regex(figureOf(page, id) ?? 'missing', /^\d+$/, id);

@@ -87,9 +87,9 @@ test.serial('private keys are encrypted and readable by their owner only', (t) =
 
 test('English and Japanese documents hold the same commands', (t) => {
   for (const name of ['operator', 'troubleshooting', 'auditor']) {
-    t.true(runnableBlocks(`${name}.md`).length > 0);
+    t.true(runnableBlocks(`guides/${name}.md`).length > 0);
     for (const mark of marks)
-      t.deepEqual(runnableBlocks(`${name}.ja.md`, mark), runnableBlocks(`${name}.md`, mark));
+      t.deepEqual(runnableBlocks(`ja/${name}.md`, mark), runnableBlocks(`guides/${name}.md`, mark));
   }
 });
 
@@ -359,7 +359,7 @@ test.serial(
 );
 
 test.serial('a person or a node whose certificate ends gets another one over the same key', (t) => {
-  const [, renewal = ''] = runnableBlocks('operator.md');
+  const [, renewal = ''] = runnableBlocks('guides/operator.md');
   const ran = runInShell(renewal, directory);
   t.is(ran.code, 0, ran.err);
   for (const [before, after] of [
@@ -378,9 +378,9 @@ test.serial('a person or a node whose certificate ends gets another one over the
 });
 
 test.serial(
-  'the commands of docs/troubleshooting.md make a node that can take the place of another',
+  'the commands of docs/guides/troubleshooting.md make a node that can take the place of another',
   async (t) => {
-    const [block = ''] = runnableBlocks('troubleshooting.md');
+    const [block = ''] = runnableBlocks('guides/troubleshooting.md');
     const ran = runInShell(block, directory);
     t.is(ran.code, 0, ran.err);
     const made = file('nodes', 'osaka-2');

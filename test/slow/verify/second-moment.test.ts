@@ -1,4 +1,4 @@
-/** What a bracket proves about a moment, judged by both verifiers: the second one was written from docs/formats.md. */
+/** What a bracket proves about a moment, judged by both verifiers: the second one was written from docs/reference/formats.md. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

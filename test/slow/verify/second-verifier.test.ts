@@ -1,5 +1,5 @@
 /**
- * test/second-verifier was written in another language, from docs/formats.md alone. It must accept and refuse what this program
+ * test/second-verifier was written in another language, from docs/reference/formats.md alone. It must accept and refuse what this program
  * does, or the document does not suffice to read the evidence without this program.
  */
 
@@ -69,7 +69,7 @@ needsPython(`a verifier made from the document alone says what this one says${mi
 
 test('the program of the auditor’s guide verifies a certificate', async (t) => {
   const [example = ''] =
-    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/auditor.md'), 'utf8')) ?? [];
+    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/auditor.md'), 'utf8')) ?? [];
   // Inside the package, so that `taa/verify` is resolved as in the program of an auditor.
   const directory = mkdtempSync(fixture('../../dist/example-'));
   t.teardown(() => rmSync(directory, { recursive: true }));

@@ -1,4 +1,4 @@
-/** How the golden files of docs/formats.md came about: fixed inputs through the encoders. */
+/** How the golden files of docs/reference/formats.md came about: fixed inputs through the encoders. */
 
 import { createHash } from 'node:crypto';
 import { Ledger } from '../../../src/audit/ledger.js';

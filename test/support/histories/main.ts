@@ -1,6 +1,6 @@
 /**
  * `npm run histories -- --minutes M`: records histories of real clusters under faults and judges each. `--check FILE`
- * judges one that was recorded before, here or elsewhere. See docs/testing.md.
+ * judges one that was recorded before, here or elsewhere. See docs/internals/testing.md.
  *
  * Exit status: 0 no violation, 1 a violation, 2 wrong use or no history, 3 no result.
  */

@@ -1,6 +1,6 @@
 /**
  * `npm run mutants`: brings each known bug back in a copy of the build, lets the simulator hunt it from five bases, and notes in
- * docs/testing.md after how many seeds it was caught: `E3 (7)`. `npm run mutants -- E1 L4` hunts only those. `--most N` gives up a
+ * docs/internals/testing.md after how many seeds it was caught: `E3 (7)`. `npm run mutants -- E1 L4` hunts only those. `--most N` gives up a
  * base after N seeds.
  */
 import { spawn } from 'node:child_process';
@@ -15,7 +15,7 @@ import { controls, mutants, simulatorParts, type Mutant } from './mutants.js';
 const BASES = [1, 10_001, 20_001, 30_001, 40_001];
 /** So many seeds are tried from each base. */
 const MOST = { consensus: 400, nodes: 100, recoveries: 100 };
-const PAGE = join('docs', 'testing.md');
+const PAGE = join('docs', 'internals/testing.md');
 
 function hunted(
   directory: string,
@@ -93,7 +93,7 @@ function note({ mutant, found, most }: Row): void {
 
 async function main(): Promise<void> {
   const line = new CommandLine(
-    'usage: npm run mutants -- [--most SEEDS] [ID …]; the ids stand in docs/testing.md',
+    'usage: npm run mutants -- [--most SEEDS] [ID …]; the ids stand in docs/internals/testing.md',
   );
   const { positionals: named, values } = line.read({
     allowPositionals: true,

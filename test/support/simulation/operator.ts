@@ -238,7 +238,7 @@ export class Operator {
       }
       case 'withdraw': {
         const added = target.members.find(({ id }) => memberIn(current, id) === undefined);
-        // Not a replacement: who was to leave may be out already, and cannot come back (docs/testing.md).
+        // Not a replacement: who was to leave may be out already, and cannot come back (docs/internals/testing.md).
         const leaves = current.members.some(({ id }) => memberIn(target, id) === undefined);
         if (!pending || added === undefined || leaves) return null;
         // What a leader begins at this very moment would still be taken for an anomaly: it is to have begun.

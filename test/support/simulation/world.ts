@@ -341,7 +341,7 @@ export class World {
         crashed: (node) => this.#faults.crashed(node),
         leads: () => undefined,
         isInLedgers: (index) => this.#quorums.wasMajority(({ disk }) => disk.ledgerReached >= index),
-        // A change must not find a member behind the logs: it could not be attested (docs/testing.md).
+        // A change must not find a member behind the logs: it could not be attested (docs/internals/testing.md).
         trailingEntries: !trims ? null : spares > 0 ? 150 : 40,
         datagrams: confirmBy === 'peers' ? this.#datagrams : null,
       });

@@ -1,5 +1,5 @@
 /**
- * Makes the golden files of the formats in docs/formats.md that hold signatures: `node dist/test/support/verify/golden-maker.js
+ * Makes the golden files of the formats in docs/reference/formats.md that hold signatures: `node dist/test/support/verify/golden-maker.js
  * DIR`. Run once for each version of a format; files that were published are never made again, because whoever stored
  * such a statement must be able to verify it for ever.
  */

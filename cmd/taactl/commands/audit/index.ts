@@ -70,7 +70,7 @@ export function happenedOf(view: RecordView | null): readonly (readonly [string,
   return [['happened', `between ${timeOf(range, 'earliest')} and ${timeOf(range, 'latest')}`]];
 }
 
-/** Records hold only the names of reasons: those of refusals, or those of docs/error-reasons.md. */
+/** Records hold only the names of reasons: those of refusals, or those of docs/reference/error-reasons.md. */
 function meaningOf(view: RecordView | null): readonly (readonly [string, string])[] {
   const reason = textOf(view, 'reason');
   const refusals: Readonly<Record<string, string>> = refusalReasons;

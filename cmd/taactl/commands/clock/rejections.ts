@@ -1,4 +1,4 @@
-/** Why answers of a time source were not used, in words; JSON has the names of the tests that failed (docs/clock.md). */
+/** Why answers of a time source were not used, in words; JSON has the names of the tests that failed (docs/internals/clock.md). */
 
 import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reasons.js';
 

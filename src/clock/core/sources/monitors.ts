@@ -1,6 +1,6 @@
 /**
  * Other time sources, whose only purpose is to detect anomalies of the reference (accreditation criterion (1) 2,
- * docs/criteria.md). They never enter the estimate or the bound. Any monitor can raise a suspicion. It is confirmed only by
+ * docs/guides/criteria.md). They never enter the estimate or the bound. Any monitor can raise a suspicion. It is confirmed only by
  * several authenticated ones that agree with each other, and contradict this clock, for several rounds. The consequence is a
  * stop, never a correction.
  */

@@ -6,7 +6,7 @@
  */
 export interface ErrorInfo {
   /**
-   * An entry of the closed list of error reasons (docs/error-reasons.md), e.g. NOT_LEADER.
+   * An entry of the closed list of error reasons (docs/reference/error-reasons.md), e.g. NOT_LEADER.
    */
   'reason'?: (string);
   /**
@@ -24,7 +24,7 @@ export interface ErrorInfo {
  */
 export interface ErrorInfo__Output {
   /**
-   * An entry of the closed list of error reasons (docs/error-reasons.md), e.g. NOT_LEADER.
+   * An entry of the closed list of error reasons (docs/reference/error-reasons.md), e.g. NOT_LEADER.
    */
   'reason': (string);
   /**

@@ -283,14 +283,14 @@ export interface AdminServiceClient extends grpc.Client {
   putDocument(argument: _taa_v1_PutDocumentRequest, callback: grpc.requestCallback<_taa_v1_PutDocumentResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Commits a signed command (docs/formats.md, A person's signed command), and answers when it is applied on this node.
+   * Commits a signed command (docs/reference/formats.md, A person's signed command), and answers when it is applied on this node.
    */
   SubmitCommand(argument: _taa_v1_SubmitCommandRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   SubmitCommand(argument: _taa_v1_SubmitCommandRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   SubmitCommand(argument: _taa_v1_SubmitCommandRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   SubmitCommand(argument: _taa_v1_SubmitCommandRequest, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * Commits a signed command (docs/formats.md, A person's signed command), and answers when it is applied on this node.
+   * Commits a signed command (docs/reference/formats.md, A person's signed command), and answers when it is applied on this node.
    */
   submitCommand(argument: _taa_v1_SubmitCommandRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
   submitCommand(argument: _taa_v1_SubmitCommandRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_SubmitCommandResponse__Output>): grpc.ClientUnaryCall;
@@ -411,7 +411,7 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   PutDocument: grpc.handleUnaryCall<_taa_v1_PutDocumentRequest__Output, _taa_v1_PutDocumentResponse>;
   
   /**
-   * Commits a signed command (docs/formats.md, A person's signed command), and answers when it is applied on this node.
+   * Commits a signed command (docs/reference/formats.md, A person's signed command), and answers when it is applied on this node.
    */
   SubmitCommand: grpc.handleUnaryCall<_taa_v1_SubmitCommandRequest__Output, _taa_v1_SubmitCommandResponse>;
   

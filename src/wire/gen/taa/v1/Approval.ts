@@ -3,7 +3,7 @@
 
 export interface Approval {
   /**
-   * `permits` or `routine` (docs/access.md).
+   * `permits` or `routine` (docs/reference/access.md).
    */
   'orders'?: (string);
   /**
@@ -18,7 +18,7 @@ export interface Approval {
 
 export interface Approval__Output {
   /**
-   * `permits` or `routine` (docs/access.md).
+   * `permits` or `routine` (docs/reference/access.md).
    */
   'orders': (string);
   /**

@@ -22,7 +22,7 @@ export interface AuditOutcome {
    */
   'verdict'?: (_taa_v1_Verdict);
   /**
-   * Why there is no certificate, from the closed list of error reasons (docs/error-reasons.md); empty if there is one.
+   * Why there is no certificate, from the closed list of error reasons (docs/reference/error-reasons.md); empty if there is one.
    */
   'reason'?: (string);
   /**
@@ -34,7 +34,7 @@ export interface AuditOutcome {
    */
   'highNs'?: (number | string | Long);
   /**
-   * Receipt bundle: leaf, proof, checkpoint, certificate, chain, policy version (docs/formats.md, Receipt bundle).
+   * Receipt bundle: leaf, proof, checkpoint, certificate, chain, policy version (docs/reference/formats.md, Receipt bundle).
    * Empty unless the audit passed.
    */
   'receipt'?: (Buffer | Uint8Array | string);
@@ -68,7 +68,7 @@ export interface AuditOutcome__Output {
    */
   'verdict': (_taa_v1_Verdict__Output);
   /**
-   * Why there is no certificate, from the closed list of error reasons (docs/error-reasons.md); empty if there is one.
+   * Why there is no certificate, from the closed list of error reasons (docs/reference/error-reasons.md); empty if there is one.
    */
   'reason': (string);
   /**
@@ -80,7 +80,7 @@ export interface AuditOutcome__Output {
    */
   'highNs': (string);
   /**
-   * Receipt bundle: leaf, proof, checkpoint, certificate, chain, policy version (docs/formats.md, Receipt bundle).
+   * Receipt bundle: leaf, proof, checkpoint, certificate, chain, policy version (docs/reference/formats.md, Receipt bundle).
    * Empty unless the audit passed.
    */
   'receipt': (Buffer);

@@ -12,7 +12,7 @@ export interface DeliveryResult {
    */
   'contact'?: (number);
   /**
-   * delivered, refused, deferred or lapsed (docs/formats.md, Notices).
+   * delivered, refused, deferred or lapsed (docs/reference/formats.md, Notices).
    */
   'outcome'?: (string);
   /**
@@ -31,7 +31,7 @@ export interface DeliveryResult__Output {
    */
   'contact': (number);
   /**
-   * delivered, refused, deferred or lapsed (docs/formats.md, Notices).
+   * delivered, refused, deferred or lapsed (docs/reference/formats.md, Notices).
    */
   'outcome': (string);
   /**

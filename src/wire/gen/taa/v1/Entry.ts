@@ -8,7 +8,7 @@ export interface Entry {
    */
   'index'?: (number | string | Long);
   /**
-   * The record as stored (docs/formats.md, Records).
+   * The record as stored (docs/reference/formats.md, Records).
    */
   'leaf'?: (Buffer | Uint8Array | string);
 }
@@ -19,7 +19,7 @@ export interface Entry__Output {
    */
   'index': (string);
   /**
-   * The record as stored (docs/formats.md, Records).
+   * The record as stored (docs/reference/formats.md, Records).
    */
   'leaf': (Buffer);
 }

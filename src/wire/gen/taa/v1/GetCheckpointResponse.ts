@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface GetCheckpointResponse {
   /**
-   * The checkpoint: a C2SP signed note (docs/formats.md, Checkpoints).
+   * The checkpoint: a C2SP signed note (docs/reference/formats.md, Checkpoints).
    */
   'note'?: (Buffer | Uint8Array | string);
   /**
@@ -12,14 +12,14 @@ export interface GetCheckpointResponse {
    */
   'size'?: (number | string | Long);
   /**
-   * All changes of the members from the genesis until this checkpoint (docs/formats.md, Members); empty if there were none.
+   * All changes of the members from the genesis until this checkpoint (docs/reference/formats.md, Members); empty if there were none.
    */
   'members'?: (Buffer | Uint8Array | string);
 }
 
 export interface GetCheckpointResponse__Output {
   /**
-   * The checkpoint: a C2SP signed note (docs/formats.md, Checkpoints).
+   * The checkpoint: a C2SP signed note (docs/reference/formats.md, Checkpoints).
    */
   'note': (Buffer);
   /**
@@ -27,7 +27,7 @@ export interface GetCheckpointResponse__Output {
    */
   'size': (string);
   /**
-   * All changes of the members from the genesis until this checkpoint (docs/formats.md, Members); empty if there were none.
+   * All changes of the members from the genesis until this checkpoint (docs/reference/formats.md, Members); empty if there were none.
    */
   'members': (Buffer);
 }

@@ -3,14 +3,14 @@
 
 export interface GetDoubtsResponse {
   /**
-   * The doubts file of the device (docs/formats.md, Doubts); empty while the state machine version is below 7.
+   * The doubts file of the device (docs/reference/formats.md, Doubts); empty while the state machine version is below 7.
    */
   'file'?: (Buffer | Uint8Array | string);
 }
 
 export interface GetDoubtsResponse__Output {
   /**
-   * The doubts file of the device (docs/formats.md, Doubts); empty while the state machine version is below 7.
+   * The doubts file of the device (docs/reference/formats.md, Doubts); empty while the state machine version is below 7.
    */
   'file': (Buffer);
 }

@@ -8,7 +8,7 @@ export interface GetEntriesResponse {
    */
   'start'?: (number | string | Long);
   /**
-   * Records as stored, consecutive (docs/formats.md, Records).
+   * Records as stored, consecutive (docs/reference/formats.md, Records).
    */
   'leaves'?: (Buffer | Uint8Array | string)[];
   /**
@@ -23,7 +23,7 @@ export interface GetEntriesResponse__Output {
    */
   'start': (string);
   /**
-   * Records as stored, consecutive (docs/formats.md, Records).
+   * Records as stored, consecutive (docs/reference/formats.md, Records).
    */
   'leaves': (Buffer)[];
   /**

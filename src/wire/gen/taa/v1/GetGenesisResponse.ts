@@ -3,14 +3,14 @@
 
 export interface GetGenesisResponse {
   /**
-   * The signed genesis, byte for byte (docs/formats.md, Genesis).
+   * The signed genesis, byte for byte (docs/reference/formats.md, Genesis).
    */
   'genesis'?: (Buffer | Uint8Array | string);
 }
 
 export interface GetGenesisResponse__Output {
   /**
-   * The signed genesis, byte for byte (docs/formats.md, Genesis).
+   * The signed genesis, byte for byte (docs/reference/formats.md, Genesis).
    */
   'genesis': (Buffer);
 }

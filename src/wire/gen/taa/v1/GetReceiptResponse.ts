@@ -3,14 +3,14 @@
 
 export interface GetReceiptResponse {
   /**
-   * The receipt bundle (docs/formats.md, Receipt bundle).
+   * The receipt bundle (docs/reference/formats.md, Receipt bundle).
    */
   'receipt'?: (Buffer | Uint8Array | string);
 }
 
 export interface GetReceiptResponse__Output {
   /**
-   * The receipt bundle (docs/formats.md, Receipt bundle).
+   * The receipt bundle (docs/reference/formats.md, Receipt bundle).
    */
   'receipt': (Buffer);
 }

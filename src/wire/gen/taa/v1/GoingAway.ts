@@ -3,14 +3,14 @@
 
 export interface GoingAway {
   /**
-   * Why, from the closed list of error reasons (docs/error-reasons.md).
+   * Why, from the closed list of error reasons (docs/reference/error-reasons.md).
    */
   'reason'?: (string);
 }
 
 export interface GoingAway__Output {
   /**
-   * Why, from the closed list of error reasons (docs/error-reasons.md).
+   * Why, from the closed list of error reasons (docs/reference/error-reasons.md).
    */
   'reason': (string);
 }

@@ -24,7 +24,7 @@ export interface LeapStatus {
    */
   'operator'?: (string);
   /**
-   * The conclusion from all three (docs/clock.md, Leap seconds): none, insert, remove, unknown or contradiction.
+   * The conclusion from all three (docs/internals/clock.md, Leap seconds): none, insert, remove, unknown or contradiction.
    */
   'decision'?: (string);
   /**
@@ -82,7 +82,7 @@ export interface LeapStatus__Output {
    */
   'operator': (string);
   /**
-   * The conclusion from all three (docs/clock.md, Leap seconds): none, insert, remove, unknown or contradiction.
+   * The conclusion from all three (docs/internals/clock.md, Leap seconds): none, insert, remove, unknown or contradiction.
    */
   'decision': (string);
   /**

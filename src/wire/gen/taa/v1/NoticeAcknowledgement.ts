@@ -11,7 +11,7 @@ export interface NoticeAcknowledgement {
    */
   'notice'?: (number | string | Long);
   /**
-   * The signed content: deterministic CBOR {v, cluster, notice} (docs/formats.md, Notices). 1–65,536 bytes.
+   * The signed content: deterministic CBOR {v, cluster, notice} (docs/reference/formats.md, Notices). 1–65,536 bytes.
    */
   'statement'?: (Buffer | Uint8Array | string);
   /**
@@ -29,7 +29,7 @@ export interface NoticeAcknowledgement__Output {
    */
   'notice': (string);
   /**
-   * The signed content: deterministic CBOR {v, cluster, notice} (docs/formats.md, Notices). 1–65,536 bytes.
+   * The signed content: deterministic CBOR {v, cluster, notice} (docs/reference/formats.md, Notices). 1–65,536 bytes.
    */
   'statement': (Buffer);
   /**

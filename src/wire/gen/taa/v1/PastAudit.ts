@@ -30,7 +30,7 @@ export interface PastAudit {
    */
   'verdict'?: (_taa_v1_Verdict);
   /**
-   * Why the verdict is inconclusive (docs/error-reasons.md); otherwise empty.
+   * Why the verdict is inconclusive (docs/reference/error-reasons.md); otherwise empty.
    */
   'reason'?: (string);
   /**
@@ -92,7 +92,7 @@ export interface PastAudit__Output {
    */
   'verdict': (_taa_v1_Verdict__Output);
   /**
-   * Why the verdict is inconclusive (docs/error-reasons.md); otherwise empty.
+   * Why the verdict is inconclusive (docs/reference/error-reasons.md); otherwise empty.
    */
   'reason': (string);
   /**

@@ -3,23 +3,23 @@
 
 export interface PeerMessage {
   /**
-   * A Raft message (docs/node-formats.md, Messages between nodes).
+   * A Raft message (docs/internals/node-formats.md, Messages between nodes).
    */
   'raft'?: (Buffer | Uint8Array | string);
   /**
-   * Checkpoint lines, deterministic CBOR (docs/node-formats.md, Lines between nodes).
+   * Checkpoint lines, deterministic CBOR (docs/internals/node-formats.md, Lines between nodes).
    */
   'checkpoint'?: (Buffer | Uint8Array | string);
   /**
-   * A reading of the sender's clock, deterministic CBOR (docs/node-formats.md, Clock words).
+   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock words).
    */
   'clock'?: (Buffer | Uint8Array | string);
   /**
-   * A public key for the clock datagrams between the two nodes, deterministic CBOR (docs/node-formats.md, Clock datagrams).
+   * A public key for the clock datagrams between the two nodes, deterministic CBOR (docs/internals/node-formats.md, Clock datagrams).
    */
   'clockKeys'?: (Buffer | Uint8Array | string);
   /**
-   * Requests and answers for a node that has fallen behind, deterministic CBOR (docs/node-formats.md, Snapshots between nodes).
+   * Requests and answers for a node that has fallen behind, deterministic CBOR (docs/internals/node-formats.md, Snapshots between nodes).
    */
   'snapshot'?: (Buffer | Uint8Array | string);
   /**
@@ -31,23 +31,23 @@ export interface PeerMessage {
 
 export interface PeerMessage__Output {
   /**
-   * A Raft message (docs/node-formats.md, Messages between nodes).
+   * A Raft message (docs/internals/node-formats.md, Messages between nodes).
    */
   'raft'?: (Buffer);
   /**
-   * Checkpoint lines, deterministic CBOR (docs/node-formats.md, Lines between nodes).
+   * Checkpoint lines, deterministic CBOR (docs/internals/node-formats.md, Lines between nodes).
    */
   'checkpoint'?: (Buffer);
   /**
-   * A reading of the sender's clock, deterministic CBOR (docs/node-formats.md, Clock words).
+   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock words).
    */
   'clock'?: (Buffer);
   /**
-   * A public key for the clock datagrams between the two nodes, deterministic CBOR (docs/node-formats.md, Clock datagrams).
+   * A public key for the clock datagrams between the two nodes, deterministic CBOR (docs/internals/node-formats.md, Clock datagrams).
    */
   'clockKeys'?: (Buffer);
   /**
-   * Requests and answers for a node that has fallen behind, deterministic CBOR (docs/node-formats.md, Snapshots between nodes).
+   * Requests and answers for a node that has fallen behind, deterministic CBOR (docs/internals/node-formats.md, Snapshots between nodes).
    */
   'snapshot'?: (Buffer);
   /**

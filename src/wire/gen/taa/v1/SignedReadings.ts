@@ -9,7 +9,7 @@ export interface SignedReadings {
   'request'?: (number | string | Long);
   /**
    * The signed content: deterministic CBOR {v, cluster, device, session, request, timescale, readings: [[nonce, received,
-   * transmitted], …]} (docs/formats.md, What a TSA signs and stores). 1–65,536 bytes.
+   * transmitted], …]} (docs/reference/formats.md, What a TSA signs and stores). 1–65,536 bytes.
    */
   'statement'?: (Buffer | Uint8Array | string);
   /**
@@ -25,7 +25,7 @@ export interface SignedReadings__Output {
   'request': (string);
   /**
    * The signed content: deterministic CBOR {v, cluster, device, session, request, timescale, readings: [[nonce, received,
-   * transmitted], …]} (docs/formats.md, What a TSA signs and stores). 1–65,536 bytes.
+   * transmitted], …]} (docs/reference/formats.md, What a TSA signs and stores). 1–65,536 bytes.
    */
   'statement': (Buffer);
   /**

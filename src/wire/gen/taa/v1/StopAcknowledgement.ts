@@ -11,7 +11,7 @@ export interface StopAcknowledgement {
    */
   'order'?: (number | string | Long);
   /**
-   * The signed content: deterministic CBOR {v, cluster, order, stoppedAt} (docs/formats.md, What a TSA signs and stores).
+   * The signed content: deterministic CBOR {v, cluster, order, stoppedAt} (docs/reference/formats.md, What a TSA signs and stores).
    * 1–65,536 bytes.
    */
   'statement'?: (Buffer | Uint8Array | string);
@@ -30,7 +30,7 @@ export interface StopAcknowledgement__Output {
    */
   'order': (string);
   /**
-   * The signed content: deterministic CBOR {v, cluster, order, stoppedAt} (docs/formats.md, What a TSA signs and stores).
+   * The signed content: deterministic CBOR {v, cluster, order, stoppedAt} (docs/reference/formats.md, What a TSA signs and stores).
    * 1–65,536 bytes.
    */
   'statement': (Buffer);

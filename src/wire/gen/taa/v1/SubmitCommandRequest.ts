@@ -3,7 +3,7 @@
 
 export interface SubmitCommandRequest {
   /**
-   * The signed content: deterministic CBOR (docs/formats.md, A person's signed command). 1–65,536 bytes.
+   * The signed content: deterministic CBOR (docs/reference/formats.md, A person's signed command). 1–65,536 bytes.
    */
   'statement'?: (Buffer | Uint8Array | string);
   /**
@@ -31,7 +31,7 @@ export interface SubmitCommandRequest {
 
 export interface SubmitCommandRequest__Output {
   /**
-   * The signed content: deterministic CBOR (docs/formats.md, A person's signed command). 1–65,536 bytes.
+   * The signed content: deterministic CBOR (docs/reference/formats.md, A person's signed command). 1–65,536 bytes.
    */
   'statement': (Buffer);
   /**

@@ -20,7 +20,7 @@ export interface SubscribeRequest {
    */
   'incarnation'?: (Buffer | Uint8Array | string);
   /**
-   * The signed history of the members, as the subscriber knows it (docs/formats.md). From it, a node that was away learns about a
+   * The signed history of the members, as the subscriber knows it (docs/reference/formats.md). From it, a node that was away learns about a
    * node that has joined in the meantime. Empty while the members are those of the genesis.
    */
   'members'?: (Buffer | Uint8Array | string);
@@ -44,7 +44,7 @@ export interface SubscribeRequest__Output {
    */
   'incarnation': (Buffer);
   /**
-   * The signed history of the members, as the subscriber knows it (docs/formats.md). From it, a node that was away learns about a
+   * The signed history of the members, as the subscriber knows it (docs/reference/formats.md). From it, a node that was away learns about a
    * node that has joined in the meantime. Empty while the members are those of the genesis.
    */
   'members': (Buffer);

@@ -8,7 +8,7 @@ export interface WaitingOrder {
    */
   'leafIndex'?: (number | string | Long);
   /**
-   * What is ordered (docs/formats.md, A person's signed command).
+   * What is ordered (docs/reference/formats.md, A person's signed command).
    */
   'command'?: (string);
   /**
@@ -39,7 +39,7 @@ export interface WaitingOrder__Output {
    */
   'leafIndex': (string);
   /**
-   * What is ordered (docs/formats.md, A person's signed command).
+   * What is ordered (docs/reference/formats.md, A person's signed command).
    */
   'command': (string);
   /**
