@@ -1,13 +1,13 @@
-// The import boundaries between the rooms and the purity of their pure parts, as core eslint rules.
-// A room may import itself, the rooms listed here, and (unless it is pure) packages and node: modules.
+// The import boundaries between the modules, the ban on import cycles, and the purity of the pure parts, as eslint rules.
+// A module may import itself, the modules listed here, and (unless it is pure) packages and node: modules.
 // test/quick/lint/boundaries.test.ts plants a violation of each kind and expects it to be reported.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix, relative, sep } from 'node:path';
 
-/**
- * Room → rooms that it may import. Arrows point one way; see docs/internals/architecture.md. `cmd` holds the programs, the others are
- * folders of `src`.
- */
 const foundation = ['time', 'base', 'verify'];
-export const rooms = {
+
+/** Module → modules that it may import. Each is a folder of `src`. Arrows point one way; see docs/internals/architecture.md. */
+const modules = {
   time: [],
   base: ['time'],
   verify: ['time', 'base'],
@@ -47,9 +47,10 @@ export const rooms = {
     'wire',
   ],
   sdk: [...foundation, 'files', 'wire'],
-  operator: [...foundation, 'files', 'wire', 'authority', 'register', 'pki'],
+  operator: [...foundation, 'files', 'wire', 'authority', 'register', 'pki', 'public'],
   auditor: [
     ...foundation,
+    'report',
     'operator',
     'wire',
     'authority',
@@ -76,27 +77,26 @@ export const rooms = {
   ],
   public: [...foundation, 'files'],
   lab: [...foundation, 'files', 'sdk', 'clock', 'pki', 'authority', 'wire', 'operator', 'console'],
-  cmd: [
+  procedures: [
     ...foundation,
     'files',
     'wire',
+    'pki',
     'authority',
     'register',
-    'notices',
-    'history',
-    'report',
     'practice',
-    'compliance',
     'operator',
     'auditor',
-    'console',
-    'host',
-    'lab',
-    'public',
-    'store',
-    'clock',
   ],
+  drills: [...foundation, 'wire', 'authority', 'register', 'store', 'operator', 'auditor', 'host', 'lab'],
 };
+
+/** A program, cmd/NAME.ts with cmd/NAME/, may import cmd/shared and all modules but these. It never imports another program. */
+const hiddenFromPrograms = ['raft', 'audit', 'node', 'rpc'];
+const forPrograms = [
+  'cmd/shared',
+  ...Object.keys(modules).filter((name) => !hiddenFromPrograms.includes(name)),
+];
 
 /** Folders in which the same input must always give the same output: the simulator and replay depend on it. */
 export const pureFolders = [
@@ -120,23 +120,83 @@ export const pureFolders = [
 /** The only file of the pure parts that may import node:crypto: hashing and signature verification, both deterministic. */
 const cryptoDoor = 'src/base/crypto.ts';
 
-const folderOf = (room) => (room === 'cmd' ? 'cmd' : `src/${room}`);
+const root = import.meta.dirname;
+const fileOf = (context) => relative(root, context.filename).replaceAll(sep, '/');
+const resolved = (file, specifier) => posix.join(posix.dirname(file), specifier).replace(/\.js$/, '.ts');
 
-/** Relative imports that leave this room for one that is not listed. No folder inside a room of `src` has the name of a room. */
-function importPatterns(room) {
-  const forbidden = Object.keys(rooms).filter((other) => other !== room && !rooms[room].includes(other));
-  return [
-    {
-      regex: `^(\\.\\./)+${room === 'cmd' ? 'src/' : ''}(${forbidden.join('|')})/`,
-      message: `${folderOf(room)} may import only: ${rooms[room].join(', ')}`,
-    },
-  ];
+/** `raft` for src/raft/log.ts; `cmd/taad` for cmd/taad.ts and for cmd/taad/run.ts. */
+function moduleOf(file) {
+  const [top, name = ''] = file.replace(/\.ts$/, '').split('/');
+  return top === 'src' ? name : `${top}/${name}`;
 }
 
-const roomRules = Object.keys(rooms).map((room) => ({
-  files: [`${folderOf(room)}/**/*.ts`],
-  rules: { 'no-restricted-imports': ['error', { patterns: importPatterns(room) }] },
-}));
+/** Calls `visit` with the node and the imported file, for each relative import of any form. */
+function onImports(context, visit) {
+  const look = (node) => {
+    const specifier = node.source?.value;
+    if (typeof specifier === 'string' && specifier.startsWith('.'))
+      visit(node, resolved(fileOf(context), specifier));
+  };
+  return { 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, ExportAllDeclaration': look };
+}
+
+const boundaryRule = {
+  create(context) {
+    const own = moduleOf(fileOf(context));
+    const allowed = own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []);
+    return onImports(context, (node, file) => {
+      const other = moduleOf(file);
+      if (other !== own && !allowed.includes(other))
+        context.report({ node, message: `${own} may not import ${other}, only: ${allowed.join(', ')}` });
+    });
+  },
+};
+
+const loadedByFile = new Map();
+
+/** The files that are loaded before this one runs. Prettier gives imports one form, so they are found without a parser. */
+function loadedBy(file) {
+  if (!loadedByFile.has(file)) {
+    const text = existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '';
+    const imports = text.matchAll(/^(?:import|export) (?!type )(?:[\w\s,*{}$]+ from )?'(\.[^']+)';/gm);
+    loadedByFile.set(
+      file,
+      [...imports].map(([, specifier]) => resolved(file, specifier)),
+    );
+  }
+  return loadedByFile.get(file);
+}
+
+/** The chain of imports that leads from one file to another; null if there is none. */
+function chainOf(from, to, visited) {
+  if (from === to) return [to];
+  if (visited.has(from)) return null;
+  visited.add(from);
+  for (const next of loadedBy(from)) {
+    const rest = chainOf(next, to, visited);
+    if (rest !== null) return [from, ...rest];
+  }
+  return null;
+}
+
+/** In a cycle, a file can run before the values that it imports exist. Imports of types and `import()` load nothing at that time. */
+const cycleRule = {
+  create(context) {
+    const visited = new Set();
+    return onImports(context, (node, file) => {
+      if (node.type === 'ImportExpression' || (node.importKind ?? node.exportKind) === 'type') return;
+      const chain = chainOf(file, fileOf(context), visited);
+      if (chain !== null)
+        context.report({ node, message: `this import closes a cycle: ${chain.join(' → ')}` });
+    });
+  },
+};
+
+const importRules = {
+  files: ['src/**/*.ts', 'cmd/**/*.ts'],
+  plugins: { imports: { rules: { boundaries: boundaryRule, 'no-cycle': cycleRule } } },
+  rules: { 'imports/boundaries': 'error', 'imports/no-cycle': 'error' },
+};
 
 const pureGlobals = [
   'setTimeout',
@@ -154,40 +214,32 @@ const pureGlobals = [
   'Intl',
 ];
 
-function purity(room) {
-  return {
-    'no-restricted-globals': [
-      'error',
-      ...pureGlobals.map((name) => ({ name, message: 'pure code takes effects as parameters' })),
-    ],
-    'no-restricted-properties': [
-      'error',
-      { object: 'Date', property: 'now', message: 'pure code reads no clock' },
-      { object: 'Math', property: 'random', message: 'randomness is a seeded generator in the state' },
-    ],
-    'no-restricted-syntax': [
-      'error',
-      { selector: 'NewExpression[callee.name="Date"]', message: 'pure code has no Date; see src/time' },
-      { selector: 'CallExpression[callee.name="Date"]', message: 'pure code has no Date; see src/time' },
-      { selector: 'ImportExpression', message: 'pure code loads nothing at run time' },
-      { selector: 'AwaitExpression', message: 'pure code is synchronous' },
-    ],
-    'no-restricted-imports': [
-      'error',
-      {
-        patterns: [
-          ...importPatterns(room),
-          { regex: '^(\\.\\./)+files/', message: 'pure code touches no files' },
-          { regex: '^[^.]', message: 'pure code imports neither packages nor node: modules' },
-        ],
-      },
-    ],
-  };
-}
+const purity = {
+  'no-restricted-globals': [
+    'error',
+    ...pureGlobals.map((name) => ({ name, message: 'pure code takes effects as parameters' })),
+  ],
+  'no-restricted-properties': [
+    'error',
+    { object: 'Date', property: 'now', message: 'pure code reads no clock' },
+    { object: 'Math', property: 'random', message: 'randomness is a seeded generator in the state' },
+  ],
+  'no-restricted-syntax': [
+    'error',
+    { selector: 'NewExpression[callee.name="Date"]', message: 'pure code has no Date; see src/time' },
+    { selector: 'CallExpression[callee.name="Date"]', message: 'pure code has no Date; see src/time' },
+    { selector: 'ImportExpression', message: 'pure code loads nothing at run time' },
+    { selector: 'AwaitExpression', message: 'pure code is synchronous' },
+  ],
+  'no-restricted-imports': [
+    'error',
+    {
+      patterns: [
+        { regex: '^(\\.\\./)+files/', message: 'pure code touches no files' },
+        { regex: '^[^.]', message: 'pure code imports neither packages nor node: modules' },
+      ],
+    },
+  ],
+};
 
-const purityRules = pureFolders.map((pattern) => {
-  const room = pattern.split('/')[1];
-  return { files: [pattern], ignores: [cryptoDoor], rules: purity(room) };
-});
-
-export const boundaries = [...roomRules, ...purityRules];
+export const boundaries = [importRules, { files: pureFolders, ignores: [cryptoDoor], rules: purity }];

@@ -2,8 +2,8 @@
 /** The operator's and auditor's program: `taactl --help`. */
 
 import { packageVersion } from '../src/host/process/version.js';
-import type { exitCodes } from './taactl/cli/outcome.js';
 import type * as Program from './taactl/program.js';
+import type { exitCodes } from '../src/operator/errors.js';
 
 const USAGE: typeof exitCodes.usage = 2;
 

@@ -9,9 +9,10 @@ import { safeLines, safeText } from '../../src/base/safe-text.js';
 import { loadCommands } from './commands.js';
 import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
 import type { Command } from './cli/options.js';
-import { exitCodeOf, exitCodes, messageOf, usageError } from './cli/outcome.js';
+import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type Surroundings } from './cli/settings.js';
 import { commandLine } from './words.js';
+import { exitCodes, usageError } from '../../src/operator/errors.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];

@@ -1,7 +1,11 @@
 /** `taad completion`: commands and options are read from the text of `taad --help`, so that the two cannot differ. */
 
-import { completionScript, shells } from '../taactl/commands/completion/script.js';
-import type { CommandDescription, OptionDescription } from '../taactl/commands/completion/description.js';
+import {
+  completionScript,
+  shells,
+  type CommandDescription,
+  type OptionDescription,
+} from '../shared/completion.js';
 import { usageError } from './options.js';
 
 const plain = { alias: null, describe: '', isRequired: false, choices: [], default: null };

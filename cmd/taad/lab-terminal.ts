@@ -1,8 +1,8 @@
 /** The terminal of a laboratory, which its console asks in and its TSAs write to. */
 
 import type { Question, Terminal } from '../../src/console/signing.js';
-import { terminalOn, type ConsoleTerminal } from '../taactl/commands/console/terminal.js';
-import type { Sink } from '../taactl/cli/output/output.js';
+import { terminalOn, type ConsoleTerminal } from '../shared/console-terminal.js';
+import type { Sink } from '../shared/output/output.js';
 
 export class LabTerminal implements Terminal {
   readonly #input: NodeJS.ReadableStream;

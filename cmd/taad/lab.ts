@@ -12,7 +12,7 @@ import { Laboratory } from '../../src/lab/laboratory.js';
 import { whenNpmEnds } from '../../src/lab/npm-watch.js';
 import { shellCommand, shellWord } from '../../src/lab/shell-command.js';
 import { operatorMessage } from '../../src/host/process/failure.js';
-import { flag } from '../taactl/cli/options.js';
+import { flag } from '../shared/options.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
@@ -131,7 +131,7 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
   const interrupted = once(stopped, 'abort');
   const { LabTerminal } = await import('./lab-terminal.js');
   const { startLabConsole } = await import('../../src/lab/lab-console.js');
-  const { consolePages } = await import('../taactl/commands/console/pages.js');
+  const { consolePages } = await import('../../src/console/pages.js');
   const terminal = new LabTerminal(process.stdin, process.stdout);
   const lab = await Laboratory.prepare(directory, terminal.print);
   let shown: RunningConsole | undefined;

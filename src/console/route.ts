@@ -1,17 +1,13 @@
 /** The server's side of a page: what it answers, serves and orders. */
 
 import type { Order } from '../authority/orders/index.js';
-import type { Connection } from '../operator/connection.js';
-import type { Credentials } from '../operator/credentials.js';
+import type { Connected } from '../operator/connection.js';
 import type { Details } from '../operator/ordering.js';
 import type { Role } from '../verify/identity.js';
 import type { EncodedFile, Flat, Ordered, PageEntry, Route } from './view/api.js';
 
 /** The cluster, as the person reaches it. The console has no other way in. */
-export interface Reach {
-  readonly connection: Connection;
-  readonly credentials: Credentials;
-}
+export type Reach = Connected;
 
 /** Why a question is not answered, in one sentence with the remedy. */
 export class Refusal extends Error {

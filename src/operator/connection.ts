@@ -16,6 +16,7 @@ import { channelOptions, clientCredentials, type TlsMaterial } from '../pki/tls.
 import { openClient, type Clients } from '../wire/clients.js';
 import type { Services } from '../wire/descriptor.js';
 import { RpcError } from '../wire/rpc-error.js';
+import type { Credentials } from './credentials.js';
 
 /** How long a call waits for its answer before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
@@ -228,3 +229,8 @@ const notForSubscribers = ({ address }: Endpoint): RpcError =>
     'METHOD_UNKNOWN',
     `${address} does not answer subscribers; they use the address that their TSAs connect to`,
   );
+
+export interface Connected {
+  readonly connection: Connection;
+  readonly credentials: Credentials;
+}

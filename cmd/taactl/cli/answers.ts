@@ -3,19 +3,8 @@
  * 64-bit integers as the decimal strings that they are on the wire.
  */
 
-import { createHash } from 'node:crypto';
-import type { Json } from './output/output.js';
-
-const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
-
-/** `RAFT_ROLE_PRE_CANDIDATE` → `preCandidate`; an unspecified value is null. */
-export function word(name: string): string | null {
-  const prefix = prefixes.find((candidate) => name.startsWith(candidate));
-  if (prefix === undefined) return name;
-  const bare = name.slice(prefix.length);
-  if (bare === 'UNSPECIFIED') return null;
-  return bare.toLowerCase().replace(/_([a-z])/g, (_match, letter: string) => letter.toUpperCase());
-}
+import type { Json } from '../../shared/output/output.js';
+import { word } from '../../../src/operator/answers.js';
 
 /** Fields that hold enum values; what a person wrote is never rewritten. */
 const enumFields = ['role', 'state', 'clockState', 'leap', 'lastVerdict'];
@@ -37,8 +26,5 @@ export function jsonOf(value: unknown, field = ''): Json {
   if (typeof value === 'string') return enumFields.includes(field) ? word(value) : value;
   return typeof value === 'number' || typeof value === 'boolean' ? value : null;
 }
-
-/** Of a public key, as `openssl pkey -pubin -outform DER | sha256sum` says it. */
-export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
 
 export const yesNo = (value: boolean): string => (value ? 'yes' : 'no');

@@ -5,13 +5,7 @@ import { readLength } from '../../../src/files/written-length.js';
 import { WrittenValueError } from '../../../src/files/written-value.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import type { DurNs, TaiNs } from '../../../src/time/types.js';
-import { formatNs } from '../../../src/time/length-text.js';
-import { formatUtc } from '../../../src/time/utc-label.js';
-import { usageError } from './outcome.js';
-
-export { formatNs, readable } from '../../../src/time/length-text.js';
-
-const units = { m: 60_000_000_000n, h: 3_600_000_000_000n, d: 86_400_000_000_000n } as const;
+import { usageError } from '../../../src/operator/errors.js';
 
 /** @param name the flag or key, for the message @throws CliError usage */
 export const parseDuration = (name: string, text: string): DurNs => written(name, () => readLength(text));
@@ -30,18 +24,9 @@ export function written<T>(name: string, read: () => T): T {
   }
 }
 
-/** A span for a table: hours and days where they are whole. */
-export function formatSpan(ns: bigint): string {
-  const unit = (['d', 'h', 'm'] as const).find((name) => ns >= units[name] && ns % units[name] === 0n);
-  return unit === undefined ? formatNs(ns) : `${ns / units[unit]} ${unit}`;
-}
-
 /** Picoseconds as nanoseconds with three decimals. */
 export function formatPs(ps: bigint, sign = false): string {
   const magnitude = ps < 0n ? -ps : ps;
   const mark = ps < 0n ? '-' : sign && ps > 0n ? '+' : '';
   return `${mark}${magnitude / 1_000n}.${(magnitude % 1_000n).toString().padStart(3, '0')} ns`;
 }
-
-/** The UTC label of a recorded instant, by the leap-second list of this program. */
-export const utc = (tai: TaiNs): string => formatUtc(tai, builtinLeapTable);

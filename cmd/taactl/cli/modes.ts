@@ -1,7 +1,7 @@
 /** Options that change how a whole command runs. A command that does not have one refuses it before it does anything. */
 
 import type { Argv } from 'yargs';
-import { usageError } from './outcome.js';
+import { usageError } from '../../../src/operator/errors.js';
 
 /** They show a state, and do nothing else: each can be repeated. */
 export const watchable: readonly string[] = [

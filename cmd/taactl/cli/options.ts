@@ -1,11 +1,8 @@
-/** The usual kinds of options and arguments, each made of the sentence that --help shows, and groups of commands. */
+/** Commands, groups of commands, and the options that orders have in common. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { GlobalFlags, Session } from './settings.js';
-
-export const needed = (describe: string) => ({ type: 'string', demandOption: true, describe }) as const;
-export const optional = (describe: string) => ({ type: 'string', describe }) as const;
-export const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const;
+import { needed } from '../../shared/options.js';
 
 /** Of an order. */
 export const reason = needed('reason for the audit log, at most 256 bytes');

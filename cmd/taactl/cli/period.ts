@@ -5,9 +5,10 @@ import { readSpan, type WrittenSpan } from '../../../src/files/written-instant.j
 import { readLength } from '../../../src/files/written-length.js';
 import { builtinLeapTable, taiFromDate } from '../../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../../src/time/types.js';
-import { utc, written } from './durations.js';
-import { usageError } from './outcome.js';
-import { optional } from './options.js';
+import { written } from './durations.js';
+import { usageError } from '../../../src/operator/errors.js';
+import { utc } from '../../../src/operator/time-text.js';
+import { optional } from '../../shared/options.js';
 
 export const periodOptions = <T>(sub: Argv<T>) =>
   sub

@@ -8,10 +8,9 @@ import { dirname, isAbsolute, join } from 'node:path';
 import type { Argv } from 'yargs';
 import { fileKinds, NamedFileError, readNamedText } from '../../../src/files/named-file.js';
 import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
-import type { Connection, Endpoint } from '../../../src/operator/connection.js';
+import type { Connection, Endpoint, Connected } from '../../../src/operator/connection.js';
 import type { Credentials } from '../../../src/operator/credentials.js';
 import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
-import { CliError, exitCodes, usageError } from './outcome.js';
 import { ANY_NODE, learnEndpoints } from './endpoints.js';
 import {
   outputFormats,
@@ -20,10 +19,11 @@ import {
   type Json,
   type OutputFormat,
   type Sink,
-} from './output/output.js';
-import { needed, optional } from './options.js';
+} from '../../shared/output/output.js';
 import { requireForSubscribers } from './subscriber-role.js';
-import { renderFields, withinColumns } from './output/table.js';
+import { renderFields, withinColumns } from '../../shared/output/table.js';
+import { CliError, exitCodes, usageError } from '../../../src/operator/errors.js';
+import { needed, optional } from '../../shared/options.js';
 
 /** Positional argument of every command about one device. */
 export const deviceId = needed('name or id of the device, or the beginning of one, e.g. tsa-1');
@@ -116,6 +116,12 @@ export function print(session: Session, flags: GlobalFlags, value: Json, table: 
   else printDocument(stdout, flags.output, value, () => `${fitted()}\n`);
 }
 
+/** Tells the person of something that does not end the command. */
+export const warnerOf =
+  ({ stderr }: Session) =>
+  (text: string): void =>
+    void stderr.write(`taactl: ${text}\n`);
+
 /** A document of single values, which a person reads as they are. */
 export const printFields = (
   session: Session,
@@ -205,13 +211,6 @@ function asMap(value: unknown, where: string): Readonly<Record<string, unknown>>
 /** `host:port` at which somebody can listen. */
 export const isAddress = (text: string): boolean => (parseHostPort(text)?.port ?? 0) > 0;
 
-/** @throws CliError usage */
-export function wholeNumber(name: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`;
-  throw usageError(`${name} is a whole number ${range}`);
-}
-
 /** `name=host:port,name=host:port`; an address alone is that of any node. @throws CliError usage */
 export function parseEndpoints(text: string): readonly Endpoint[] {
   const endpoints = text.split(',').map((part) => {
@@ -240,9 +239,7 @@ export function required(flags: GlobalFlags, key: ContextKey, why: string): stri
   );
 }
 
-export interface Connected {
-  readonly connection: Connection;
-  readonly credentials: Credentials;
+interface ConnectedToEach extends Connected {
   /** A connection to one node alone; closed with the other. */
   readonly only: (endpoint: Endpoint) => Connection;
 }
@@ -265,7 +262,7 @@ export async function asksAsSubscriber(
 export async function withConnection<T>(
   given: GlobalFlags,
   session: Session,
-  work: (connected: Connected) => Promise<T>,
+  work: (connected: ConnectedToEach) => Promise<T>,
 ): Promise<T> {
   const flags = resolveFlags(given, session);
   const endpoints = parseEndpoints(required(flags, 'endpoints', 'it says where the nodes are'));

@@ -1,6 +1,6 @@
 /** Which commands the people of a subscriber can use. The nodes would refuse the others too, but halfway and less clearly. */
 
-import { CliError, exitCodes } from './outcome.js';
+import { CliError, exitCodes } from '../../../src/operator/errors.js';
 
 /** Those that ask a node. What works on files alone needs no certificate. */
 const usable: Readonly<Record<string, readonly string[]>> = {

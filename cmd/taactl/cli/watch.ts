@@ -2,9 +2,9 @@
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { exitCodes } from './outcome.js';
 import type { Session, Surroundings, Watching } from './settings.js';
-import { widthOf } from './output/table.js';
+import { widthOf } from '../../shared/output/table.js';
+import { exitCodes } from '../../../src/operator/errors.js';
 
 const PAUSE_MS = 2_000;
 const CLEAR_SCREEN = '\x1b[H\x1b[J';

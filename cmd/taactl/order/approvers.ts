@@ -1,46 +1,12 @@
 /** What the people of a cluster must know of its `approvals` before an order is given: who is needed, and what is left open. */
 
-import { canApprove, isUnconfirmed } from '../../../src/authority/approval/approvals.js';
-import type { Approval, Approvals } from '../../../src/authority/model.js';
+import { isUnconfirmed } from '../../../src/authority/approval/approvals.js';
+import type { Approvals } from '../../../src/authority/model.js';
 import type { Connection } from '../../../src/operator/connection.js';
-import type { Role } from '../../../src/verify/identity.js';
 import type { People } from '../../../src/verify/members/people.js';
 import type { PersonOrder } from '../../../src/verify/members/person-orders.js';
 import type { Session } from '../cli/settings.js';
-
-export const peopleOf = async (connection: Connection): Promise<People> =>
-  (await connection.call('ListPeople', {})).value.people.map(
-    ({ name, role, spki, suspended, unconfirmed }) => ({
-      name,
-      role: role as Role,
-      spki,
-      suspended,
-      formerKeys: [],
-      ...(unconfirmed ? { unconfirmed } : {}),
-    }),
-  );
-
-export const approvalsOf = async (connection: Connection): Promise<Approvals> =>
-  Object.fromEntries(
-    (await connection.call('GetPolicy', {})).value.approvals.map(({ orders, signatures, roles }) => [
-      orders,
-      { signatures, roles: roles as unknown as Approval['roles'] },
-    ]),
-  );
-
-/**
- * Whether orders go on, whichever one of those who approve them is missing. Where everybody is needed, the loss of one key ends such
- * orders for good: it takes one of them to replace that key.
- */
-export const hasSpareApprover = (people: People, approvals: Approvals): boolean =>
-  people
-    .filter(({ role, suspended }) => !suspended && approvals.permits?.roles.some((able) => able === role))
-    .every((person) =>
-      canApprove(
-        people.filter((other) => other !== person),
-        approvals,
-      ),
-    );
+import { peopleOf, approvalsOf, hasSpareApprover } from '../../../src/operator/orders/approvers.js';
 
 export function warnWithoutSpare(session: Session, people: People, approvals: Approvals | undefined): void {
   if (approvals === undefined || hasSpareApprover(people, approvals)) return;

@@ -2,37 +2,10 @@
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Connection } from '../../../src/operator/connection.js';
-import { statementFor, type Details } from '../../../src/operator/ordering.js';
-import type { CheckOrderResponse__Output } from '../../../src/wire/gen/taa/v1/CheckOrderResponse.js';
+import type { Details } from '../../../src/operator/ordering.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import type { Session } from '../cli/settings.js';
-
-export type Check = CheckOrderResponse__Output;
-
-/** Null if the node runs a program that cannot check orders. */
-export async function checkStatement(
-  connection: Connection,
-  statement: Uint8Array,
-  body: Uint8Array = new Uint8Array(0),
-): Promise<Check | null> {
-  try {
-    return (await connection.call('CheckOrder', { statement, body })).value;
-  } catch (error) {
-    if (RpcError.from(error).reason === 'METHOD_UNKNOWN') return null;
-    throw error;
-  }
-}
-
-export const checkOrder = async (
-  connection: Connection,
-  order: Order,
-  details: Details | null,
-): Promise<Check | null> =>
-  checkStatement(connection, (await statementFor(connection, order)).statement, details?.bytes);
-
-/** Null if the order would be accepted, or was not checked. */
-export const refusalText = (check: Check | null): string | null =>
-  check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
+import { type Check, checkOrder, refusalText } from '../../../src/operator/orders/acceptance.js';
 
 /** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
 export function requireAccepted(check: Check | null): void {

@@ -4,13 +4,15 @@ import { signaturesNeeded } from '../../../src/authority/approval/approvals.js';
 import { mayOrder, questionOf, statementOf, type Order } from '../../../src/authority/orders/index.js';
 import type { Details } from '../../../src/operator/ordering.js';
 import { taiNs } from '../../../src/time/types.js';
-import { approvalsOf, peopleOf } from './approvers.js';
-import { checkOrder, requireAccepted } from './dry-run-check.js';
-import { changesOf } from './changes.js';
-import { fileFields, statementFields, type Fields } from './text.js';
-import { CliError, exitCodes } from '../cli/outcome.js';
-import { print, type Connected, type GlobalFlags, type Session } from '../cli/settings.js';
-import { renderFields } from '../cli/output/table.js';
+import { requireAccepted } from './dry-run-check.js';
+import { changesOf } from '../../../src/operator/orders/changes.js';
+import { fileFields, statementFields, type Fields } from '../../../src/operator/orders/text.js';
+import { print, type GlobalFlags, type Session } from '../cli/settings.js';
+import { renderFields } from '../../shared/output/table.js';
+import type { Connected } from '../../../src/operator/connection.js';
+import { CliError, exitCodes } from '../../../src/operator/errors.js';
+import { approvalsOf, peopleOf } from '../../../src/operator/orders/approvers.js';
+import { checkOrder } from '../../../src/operator/orders/acceptance.js';
 
 export interface Planned {
   readonly order: Order;

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../../src/operator/connection.js';
-import { bestView, type StatusAnswer } from '../commands/status.js';
+import { bestView, type StatusAnswer } from '../../../src/operator/answers.js';
 
 const PATIENCE_MS = 3_000;
 const ASK_AGAIN_MS = 200;

@@ -2,14 +2,14 @@
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Details } from '../../../src/operator/ordering.js';
-import type { Connection } from '../../../src/operator/connection.js';
-import { deviceNamed, isDeviceId } from '../cli/device-lookup.js';
+import type { Connected } from '../../../src/operator/connection.js';
+import { deviceNamed, isDeviceId } from '../../../src/operator/device-lookup.js';
 import type * as Checks from './dry-run-check.js';
 import type { printPlanned } from './dry-run.js';
-import { CliError, exitCodes } from '../cli/outcome.js';
-import { print, withConnection, type Connected, type GlobalFlags, type Session } from '../cli/settings.js';
-import { renderFields } from '../cli/output/table.js';
+import { print, withConnection, type GlobalFlags, type Session } from '../cli/settings.js';
+import { renderFields } from '../../shared/output/table.js';
 import { waitingIn } from './waiting.js';
+import { requireVersion } from '../../../src/operator/orders/acceptance.js';
 
 type Fields = readonly (readonly [name: string, value: string])[];
 
@@ -78,17 +78,4 @@ export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (.
 async function onDevice(connected: Connected, order: Order): Promise<Order> {
   if (!('device' in order) || isDeviceId(order.device)) return order;
   return { ...order, device: (await deviceNamed(connected, order.device)).device };
-}
-
-/** A cluster with an older state machine could not read the order; this says why. */
-export async function requireVersion(connection: Connection, order: Order): Promise<void> {
-  const { versionFor } = await import('../../../src/authority/orders/index.js');
-  const needed = versionFor(order);
-  const { value } = await connection.call('GetStatus', {});
-  if (value.stateMachineVersion >= needed) return;
-  throw new CliError(
-    exitCodes.failed,
-    'STATE_MACHINE_OLDER',
-    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
-  );
 }

@@ -3,7 +3,6 @@
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { Connection } from '../../operator/connection.js';
-import { nameOf } from '../../operator/device-name.js';
 import { fetchDoubtsFile } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';
 import { OwnLog } from '../../operator/own-log.js';
@@ -20,6 +19,7 @@ import { bracketFromLog } from './bracket.js';
 import type { DirectoryLog } from '../offline/log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf } from './receipt.js';
+import { nameOf } from '../../operator/device-lookup.js';
 
 /** Where no node has an index, doubts are sought only in a log that can be read within a minute or so. */
 const MAX_SEARCHED_LEAVES = 500_000;

@@ -1,12 +1,12 @@
 /** From what a node says of a device to what it means now. */
 
 import type { Connection } from '../../operator/connection.js';
-import { nameOf } from '../../operator/device-name.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { Device, DeviceState } from '../view/devices.js';
 import { label } from './instants.js';
 import type { Survey } from './survey.js';
+import { nameOf } from '../../operator/device-lookup.js';
 
 /** A device is silent once this many audits in a row are missing, and its lease has ended. */
 const MISSED_AUDITS = 3n;

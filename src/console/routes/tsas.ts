@@ -1,7 +1,6 @@
 /** The page TSAs. */
 
 import type { Connection } from '../../operator/connection.js';
-import { nameOf } from '../../operator/device-name.js';
 import { answering, ordering, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { pastOfDevice } from './device-past.js';
@@ -9,6 +8,7 @@ import { evidenceRoutes } from './evidence.js';
 import { clientOf, clientsAt, deviceOf } from './devices.js';
 import { label } from './instants.js';
 import { GLANCE_MS, survey } from './survey.js';
+import { nameOf } from '../../operator/device-lookup.js';
 
 /** Unit: bytes. */
 const MOST_REASON = 256;

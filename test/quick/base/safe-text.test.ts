@@ -1,7 +1,7 @@
 import test from 'ava';
 import { parse } from 'yaml';
-import { printDocument, printStreamed } from '../../../cmd/taactl/cli/output/output.js';
-import { renderFields } from '../../../cmd/taactl/cli/output/table.js';
+import { printDocument, printStreamed } from '../../../cmd/shared/output/output.js';
+import { renderFields } from '../../../cmd/shared/output/table.js';
 import { csvOf } from '../../../src/base/csv.js';
 import { safeLines, safeText } from '../../../src/base/safe-text.js';
 import { h, textOf } from '../../../src/console/view/html.js';

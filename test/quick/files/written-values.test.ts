@@ -2,11 +2,12 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';
-import { formatNs, formatSpan, utc } from '../../../cmd/taactl/cli/durations.js';
 import { readInstant } from '../../../src/files/written-instant.js';
 import { readLength } from '../../../src/files/written-length.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
+import { formatNs } from '../../../src/time/length-text.js';
+import { formatSpan, utc } from '../../../src/operator/time-text.js';
 
 const lengths: Readonly<Record<string, bigint>> = {
   '500ms': 500_000_000n,

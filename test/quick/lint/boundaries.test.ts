@@ -3,20 +3,22 @@ import { join } from 'node:path';
 import test from 'ava';
 import { ESLint } from 'eslint';
 
+const isOurs = (rule: string): boolean => /^(no-restricted|imports\/)/.test(rule);
+
 const root = process.cwd();
 // The project's own configuration; only the rules in question, which need no types, so that no program is built for them.
 const eslint = new ESLint({
   cwd: root,
   overrideConfigFile: join(root, 'eslint.config.js'),
   overrideConfig: { languageOptions: { parserOptions: { projectService: false } } },
-  ruleFilter: ({ ruleId }) => ruleId.startsWith('no-restricted'),
+  ruleFilter: ({ ruleId }) => isOurs(ruleId),
 });
 
 /** Lints `code` as if it were the file's own text and returns the rules of boundaries and purity that it breaks. */
 async function rulesBroken(file: string, code: string): Promise<string[]> {
   const [result] = await eslint.lintText(code, { filePath: join(root, file) });
   const rules = result?.messages.map((message) => message.ruleId ?? message.message) ?? [];
-  return [...new Set(rules.filter((rule) => rule.startsWith('no-restricted')))];
+  return [...new Set(rules.filter(isOurs))];
 }
 
 const importViolations: readonly (readonly [file: string, code: string])[] = [
@@ -26,25 +28,47 @@ const importViolations: readonly (readonly [file: string, code: string])[] = [
   ['src/authority/model.ts', "import type { Raft } from '../raft/driver-api.js'; export type R = Raft;"],
   ['src/sdk/index.ts', "import { createCa } from '../pki/ca.js'; export const c = createCa;"],
   ['src/time/types.ts', "import { sha256 } from '../base/crypto.js'; export const h = sha256;"],
+  ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
+  ['src/clock/nts/link.ts', "import type { Raft } from '../../raft/driver-api.js'; export type R = Raft;"],
+  [
+    'cmd/shared/output/table.ts',
+    "import type { Raft } from '../../../src/raft/driver-api.js'; export type R = Raft;",
+  ],
+  ['src/operator/connection.ts', "export { print } from '../../cmd/taactl/cli/settings.js';"],
+  ['src/operator/connection.ts', "export const later = () => import('../host/serve.js');"],
+  ['src/sdk/index.ts', "export * from '../../src/pki/ca.js';"],
+  ['cmd/taad.ts', "export { command } from './taactl/cli/options.js';"],
+  ['cmd/shared/options.ts', "export { command } from '../taactl/cli/options.js';"],
+];
+
+const impureImports: typeof importViolations = [
   ['src/authority/model.ts', "import { hash } from 'node:crypto'; export const h = hash;"],
   [
     'src/clock/core/reading.ts',
     "import { syncDirectory } from '../../files/atomic-file.js'; export const s = syncDirectory;",
   ],
-  ['src/base/cbor.ts', "import { oidOf } from '../verify/genesis.js'; export const o = oidOf;"],
-  ['src/clock/nts/link.ts', "import type { Raft } from '../../raft/driver-api.js'; export type R = Raft;"],
-  [
-    'cmd/taactl/cli/output/table.ts',
-    "import type { Raft } from '../../../src/raft/driver-api.js'; export type R = Raft;",
-  ],
   ['src/base/cbor.ts', "import forge from 'node-forge'; export const f = forge;"],
 ];
 
-for (const [file, code] of importViolations) {
-  test(`${file} may not contain: ${code.slice(0, 70)}`, async (t) => {
-    t.true((await rulesBroken(file, code)).includes('no-restricted-imports'));
-  });
+for (const [rule, violations] of [
+  ['imports/boundaries', importViolations],
+  ['no-restricted-imports', impureImports],
+] as const) {
+  for (const [file, code] of violations) {
+    test(`${file} may not contain: ${code.slice(0, 70)}`, async (t) => {
+      t.true((await rulesBroken(file, code)).includes(rule));
+    });
+  }
 }
+
+test('an import of values may not close a cycle, also through other files', async (t) => {
+  const broken = (code: string) => rulesBroken('src/base/cbor-encode.ts', code);
+  t.deepEqual(await broken("export { encode } from './cbor.js';"), ['imports/no-cycle']);
+  t.deepEqual(await broken("export type { CborMap } from './cbor.js';"), []);
+  t.deepEqual(await rulesBroken('src/base/cbor-value.ts', "import './cbor-reader.js';"), [
+    'imports/no-cycle',
+  ]);
+});
 
 const impurities: readonly (readonly [code: string, rule: string])[] = [
   ['export const at = Date.now();', 'no-restricted-properties'],

@@ -4,7 +4,7 @@ import { createPrivateKey } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { publicStatusOf, type Heard } from '../../../cmd/taactl/commands/service/public-status.js';
+import { publicStatusOf, type Heard } from '../../../src/operator/public-status.js';
 import { bytesOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { protectKey } from '../../../src/pki/key-protection.js';

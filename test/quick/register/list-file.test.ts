@@ -1,13 +1,14 @@
 /** Lists of entries as people write them: what cannot be read in one way only is refused with its line. */
 
 import test from 'ava';
-import { responsibleAs, sitesAs, subscribersAs } from '../../../cmd/taactl/commands/register/entry-names.js';
-import { parseDay, plainFields, textsDocument } from '../../../cmd/taactl/commands/register/entry-options.js';
-import { rowsIn } from '../../../cmd/taactl/commands/register/list-file.js';
+import { responsibleAs, sitesAs, subscribersAs } from '../../../src/operator/register/entry-names.js';
+import { parseDay, plainFields } from '../../../cmd/taactl/commands/register/entry-options.js';
+import { rowsIn } from '../../../src/operator/register/list-file.js';
 import { documentOf } from '../../../src/operator/documents.js';
 import { entryOf } from '../../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../../src/register/texts.js';
 import { text } from '../../support/verify/random.js';
+import { textsDocument } from '../../../src/operator/register/entry-documents.js';
 
 test('of two columns with one meaning, the last one won', (t) => {
   t.throws(() => rowsIn('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {

@@ -1,7 +1,7 @@
 /** An entry is changed through a node that does not have its texts yet. */
 
 import test from 'ava';
-import { withTexts } from '../../../cmd/taactl/commands/register/entries.js';
+import { withTexts } from '../../../src/operator/register/entries.js';
 import { documentOf } from '../../../src/operator/documents.js';
 import { encodeTexts } from '../../../src/register/texts.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { entryPage } from '../../../src/rpc/services/entry-page.js';
 import { MAX_NOTE } from '../../../src/register/texts.js';
-import { entriesIn } from '../../../cmd/taactl/commands/register/entries.js';
+import { entriesIn } from '../../../src/operator/register/entries.js';
 
 const all = Array.from({ length: 1_000 }, (_, n) => ({
   ...{ number: String(2 * n + 1), kind: 'training', readers: 'team', title: '', people: '' },

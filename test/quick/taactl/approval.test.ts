@@ -1,10 +1,8 @@
 /** What somebody sees before signing another person's order rests on signatures, not on the word of the node that was asked. */
 
 import test from 'ava';
-import { statementFields } from '../../../cmd/taactl/order/text.js';
-import { proposalAt } from '../../../cmd/taactl/order/proposal.js';
-import { hasSpareApprover } from '../../../cmd/taactl/order/approvers.js';
-import { waitsUntilText } from '../../../cmd/taactl/order/waiting.js';
+import { statementFields } from '../../../src/operator/orders/text.js';
+import { proposalAt, waitsUntilText } from '../../../src/operator/orders/proposal.js';
 import { WAITS } from '../../../src/authority/approval/waiting-orders.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
@@ -15,6 +13,7 @@ import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { taiNs } from '../../../src/time/types.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
 import type { Person } from '../../../src/verify/members/people.js';
+import { hasSpareApprover } from '../../../src/operator/orders/approvers.js';
 
 const cluster = 'taa.example';
 const ada = softwareSigner(generateKey('ecdsa-p256'));

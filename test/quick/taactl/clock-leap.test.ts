@@ -1,9 +1,9 @@
 /** What an order about leap seconds leads to is said with it. */
 
 import test from 'ava';
-import { besideLists, stoppedBy } from '../../../cmd/taactl/commands/clock/leap.js';
-import type { NodeLeap } from '../../../cmd/taactl/commands/clock/answers.js';
-import { CliError } from '../../../cmd/taactl/cli/outcome.js';
+import { CliError } from '../../../src/operator/errors.js';
+import type { NodeLeap } from '../../../src/operator/clocks.js';
+import { besideLists, stoppedBy } from '../../../src/operator/orders/leap-checks.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
 

@@ -1,7 +1,7 @@
 /** How people name a device on the command line. */
 
 import test from 'ava';
-import { devicesMeant, theDevice } from '../../../cmd/taactl/cli/device-lookup.js';
+import { devicesMeant, theDevice } from '../../../src/operator/device-lookup.js';
 import { isOneSentence } from '../../support/taactl/run.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import test from 'ava';
 import { compareFiles, warningsOf } from '../../../cmd/taactl/commands/clock/import.js';
 import { readImports, readInForce, requireRoom } from '../../../cmd/taactl/commands/clock/import-files.js';
-import type { Connected } from '../../../cmd/taactl/cli/settings.js';
 import { parseCggtts } from '../../../src/time/cggtts.js';
 import { cggtts, type Track } from '../../support/time/transfer-files.js';
 import { directoryFor } from '../../support/directory-for.js';
+import type { Connected } from '../../../src/operator/connection.js';
 
 const clusterAt = (stateMachineVersion: number): Connected =>
   ({

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { stringify } from 'yaml';
 import { membersSeen, survivalOf } from '../../../cmd/taactl/commands/node/list.js';
-import { statusTable } from '../../../cmd/taactl/commands/status.js';
+import { statusTable } from '../../../cmd/taactl/commands/status/index.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import type { GetStatusResponse__Output } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { signGenesis } from '../../support/verify/genesis-fixture.js';

@@ -1,9 +1,9 @@
 import test from 'ava';
-import { utc } from '../../../cmd/taactl/cli/durations.js';
 import { periodOf, type PeriodFlags } from '../../../cmd/taactl/cli/period.js';
 import { csvOf } from '../../../src/base/csv.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { parseUtc } from '../../../src/time/utc-label.js';
+import { utc } from '../../../src/operator/time-text.js';
 
 const now = parseUtc('2026-12-22T16:30:00Z', builtinLeapTable) ?? undefined;
 

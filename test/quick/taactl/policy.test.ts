@@ -7,11 +7,11 @@ import {
   requireHarmlessFor,
   requireNoGaps,
   requireOffsetsWithin,
-} from '../../../cmd/taactl/commands/policy/gaps.js';
-import type { Connected } from '../../../cmd/taactl/cli/settings.js';
+} from '../../../src/operator/orders/policy-gaps.js';
 import { DEFAULT_AUDIT_POLICY } from '../../../src/authority/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../src/time/types.js';
 import { auditPolicyToProto } from '../../../src/wire/common-mapping.js';
+import type { Connected } from '../../../src/operator/connection.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);
 

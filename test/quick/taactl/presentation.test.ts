@@ -7,14 +7,17 @@ import { parse } from 'yaml';
 import { jsonOf } from '../../../cmd/taactl/cli/answers.js';
 import { happenedOf } from '../../../cmd/taactl/commands/audit/index.js';
 import { keepCheckpoint } from '../../../cmd/taactl/commands/audit/verify.js';
-import { formatNs, formatSpan, parseDuration, readable } from '../../../cmd/taactl/cli/durations.js';
-import { CliError, exitCodeOf, messageOf } from '../../../cmd/taactl/cli/outcome.js';
-import { printDocument, printStreamed, replaceFile } from '../../../cmd/taactl/cli/output/output.js';
+import { parseDuration } from '../../../cmd/taactl/cli/durations.js';
+import { exitCodeOf, messageOf } from '../../../cmd/shared/outcome.js';
+import { printDocument, printStreamed, replaceFile } from '../../../cmd/shared/output/output.js';
 import { parseEndpoints, resolveFlags, type Surroundings } from '../../../cmd/taactl/cli/settings.js';
-import { renderFields, renderTable, widthOf } from '../../../cmd/taactl/cli/output/table.js';
+import { renderFields, renderTable, widthOf } from '../../../cmd/shared/output/table.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { CliError } from '../../../src/operator/errors.js';
+import { formatNs, readable } from '../../../src/time/length-text.js';
+import { formatSpan } from '../../../src/operator/time-text.js';
 
 test('columns stay straight with wide characters, and a server cannot steer the terminal', (t) => {
   const table = renderTable(

@@ -1,13 +1,13 @@
 /** Which orders `taactl recovery release` makes of what was found out. */
 
 import test from 'ava';
-import type { DeviceFindings, Findings } from '../../../cmd/taactl/commands/recovery/findings.js';
-import { planOf } from '../../../cmd/taactl/commands/recovery/release.js';
+import type { DeviceFindings, Findings } from '../../../src/procedures/recovery/findings.js';
 import { reviewText } from '../../../cmd/taactl/commands/recovery/text.js';
 import { statementOf } from '../../../src/authority/orders/index.js';
 import { readOutline } from '../../../src/operator/recovering.js';
 import { taiNs } from '../../../src/time/types.js';
 import { MAX_STATEMENT } from '../../../src/verify/orders.js';
+import { planOf } from '../../../src/procedures/recovery/release.js';
 
 const at = taiNs(1_800_000_000_000_000_000n);
 

@@ -1,8 +1,8 @@
 /** Tables within a width, and numbers beside the exact strings of JSON. */
 
 import test from 'ava';
-import { withPlainNumbers } from '../../../cmd/taactl/cli/output/plain-numbers.js';
-import { renderTable, widthOf, withinColumns, type Column } from '../../../cmd/taactl/cli/output/table.js';
+import { withPlainNumbers } from '../../../cmd/shared/output/plain-numbers.js';
+import { renderTable, widthOf, withinColumns, type Column } from '../../../cmd/shared/output/table.js';
 import { taactl } from '../../support/taactl/run.js';
 
 type Row = readonly string[];

@@ -15,13 +15,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { fingerprintOf } from '../../../cmd/taactl/cli/answers.js';
 import type { Holder } from '../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readCertificateFile } from '../../../src/operator/credentials.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { fingerprintOf } from '../../../src/operator/answers.js';
 
 let directory: string;
 let cluster: LabCluster;

@@ -10,7 +10,7 @@ import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { LabTerminal } from '../../../cmd/taad/lab-terminal.js';
-import { consolePages } from '../../../cmd/taactl/commands/console/pages.js';
+import { consolePages } from '../../../src/console/pages.js';
 import type { RunningConsole } from '../../../src/console/server.js';
 import type { Holder } from '../../../src/lab/cluster-files.js';
 import { startLabConsole } from '../../../src/lab/lab-console.js';

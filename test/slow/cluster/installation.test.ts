@@ -18,13 +18,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
-import { describeProgram, everyCommand } from '../../../cmd/taactl/commands/completion/description.js';
+import { describeProgram } from '../../../cmd/taactl/commands/completion/description.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
 import { runnableBlocks } from '../../support/taactl/documents.js';
 import { OwnRoot } from '../../support/cluster/own-root.js';
 import { container, manifest, Pod, podSpec, unpackImage, type Image } from '../../support/cluster/pod.js';
 import { until } from '../../support/cluster/until.js';
+import { everyCommand } from '../../../cmd/shared/completion.js';
 
 /** What this machine lacks for the test; null if nothing. */
 function lacking(): string | null {

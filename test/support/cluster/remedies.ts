@@ -10,7 +10,6 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { exitCodes } from '../../../cmd/taactl/cli/outcome.js';
 import { runTaactl } from '../../../cmd/taactl/program.js';
 import type { Holder, NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
@@ -21,6 +20,7 @@ import { filledIn } from '../practice/samples.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine, connection } from './command-line.js';
 import { until } from './until.js';
+import { exitCodes } from '../../../src/operator/errors.js';
 
 const execute = promisify(execFile);
 

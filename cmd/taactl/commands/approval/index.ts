@@ -5,16 +5,17 @@
 
 import { taiNs } from '../../../../src/time/types.js';
 import type { WaitingOrder__Output } from '../../../../src/wire/gen/taa/v1/WaitingOrder.js';
-import { utc } from '../../cli/durations.js';
-import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
-import type { Fields } from '../../order/text.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
+import type { Fields } from '../../../../src/operator/orders/text.js';
 import { submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes } from '../../cli/outcome.js';
-import type { Proposal } from '../../order/proposal.js';
-import { print, withConnection, type Connected } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
-import { approvalOf, endingOf, seen, textOf } from './votes.js';
-import { missingOf, waitsUntilText } from '../../order/waiting.js';
+import { type Proposal, missingOf, waitsUntilText } from '../../../../src/operator/orders/proposal.js';
+import { print, withConnection, warnerOf } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { approvalOf, endingOf, seen, textOf } from '../../../../src/operator/orders/votes.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { CliError, exitCodes } from '../../../../src/operator/errors.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 const order = {
   type: 'number',
@@ -146,7 +147,7 @@ const approve = command(
       flags,
       session,
       async (connected) => {
-        const approval = await approvalOf(connected, session, flags);
+        const approval = await approvalOf(connected, warnerOf(session), flags);
         says = approval.notes;
         return approval.order;
       },

@@ -13,23 +13,17 @@ import { csvOf } from '../../../../src/base/csv.js';
 import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
 import { verifyCommand } from './verify.js';
 import { warnOfOtherLabels } from '../clock/answers.js';
-import { utc } from '../../cli/durations.js';
 import { followLog } from '../../cli/follow.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { printStreamed, replaceFile, type Json } from '../../cli/output/output.js';
-import {
-  print,
-  resolveFlags,
-  wholeNumber,
-  withConnection,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
-import { fieldsOf, renderFields, renderTable, type Column } from '../../cli/output/table.js';
-import { readGenesisFile } from '../../cli/trust.js';
-import { command, flag, group, optional } from '../../cli/options.js';
-import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
+import { printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
+import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { fieldsOf, renderFields, renderTable, type Column } from '../../../shared/output/table.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { command, group } from '../../cli/options.js';
+import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
+import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { flag, optional } from '../../../shared/options.js';
 
 /** A leaf, raw and decoded. */
 interface SeenRecord {

@@ -11,9 +11,7 @@ import { hexOf } from '../../../../src/base/bytes.js';
 import { logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
 import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
-import { utc } from '../../cli/durations.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
-import { replaceFile, requireWritable } from '../../cli/output/output.js';
+import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
   print,
@@ -23,9 +21,12 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
-import { readFileOf, readGenesisFile } from '../../cli/trust.js';
-import { command, optional } from '../../cli/options.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { command } from '../../cli/options.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { optional } from '../../../shared/options.js';
 
 export const verifyCommand = command(
   'verify',

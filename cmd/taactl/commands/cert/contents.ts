@@ -18,8 +18,9 @@ import { readRestriction } from '../../../../src/verify/moment/restriction.js';
 import { decodeUnits } from '../../../../src/verify/moment/units.js';
 import { jsonOf } from '../../cli/answers.js';
 import { asFormat, readEvidenceFile, statementIn } from './files.js';
-import { auditText, doubtJson, subjectOf, type Fields } from './moment-text.js';
-import type { Json } from '../../cli/output/output.js';
+import { auditText, doubtJson, type Fields } from './moment-text.js';
+import type { Json } from '../../../shared/output/output.js';
+import { subjectOf } from '../../../../src/operator/units.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;

@@ -4,7 +4,7 @@ import { posixSeconds } from '../../../../src/base/calendar.js';
 import { opensslFiles } from '../../../../src/verify/openssl-files.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
+import { renderFields } from '../../../shared/output/table.js';
 
 interface Exported {
   /** CMS SignedData, DER. */

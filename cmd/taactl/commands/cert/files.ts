@@ -15,8 +15,8 @@ import {
 import { isSignedData } from '../../../../src/verify/file-kinds.js';
 import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
-import { usageError } from '../../cli/outcome.js';
-import { readFileOf } from '../../cli/trust.js';
+import { readFileOf } from '../../../../src/operator/trust.js';
+import { usageError } from '../../../../src/operator/errors.js';
 
 export { isBracket, isSignedData } from '../../../../src/verify/file-kinds.js';
 

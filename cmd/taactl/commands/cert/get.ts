@@ -13,11 +13,10 @@ import { isDoubtsFile, readQuestion, type Asked } from '../../../../src/verify/m
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { readEvidenceFile } from './files.js';
 import { answerMoment, askedIn, finalFlag } from './verify.js';
-import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
+import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
-import { command, flag, needed, optional } from '../../cli/options.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { replaceFile } from '../../cli/output/output.js';
+import { command } from '../../cli/options.js';
+import { replaceFile } from '../../../shared/output/output.js';
 import {
   deviceId,
   print,
@@ -26,8 +25,10 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
-import { readGenesisFile } from '../../cli/trust.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 interface Wanted extends GlobalFlags {
   readonly device: string;

@@ -26,15 +26,16 @@ import { pageCommand } from './page.js';
 import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
-import { formatNs } from '../../cli/durations.js';
-import { deviceNamed } from '../../cli/device-lookup.js';
+import { deviceNamed } from '../../../../src/operator/device-lookup.js';
 import { findingsJson, lineFields, printFirstLine } from './moment-text.js';
-import { readGenesisFile } from '../../cli/trust.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
-import type { Json } from '../../cli/output/output.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { fieldsOf, renderFields } from '../../cli/output/table.js';
-import { command, flag, group, needed, optional } from '../../cli/options.js';
+import { fieldsOf, renderFields } from '../../../shared/output/table.js';
+import { command, group } from '../../cli/options.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 // ---- show ----------------------------------------------------------------------------------------------------------
 

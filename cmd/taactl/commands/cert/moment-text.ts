@@ -1,6 +1,5 @@
 /** Prints an answer of src/verify/answer: for people with the answer as the first line, for programs as a document. */
 
-import { X509Certificate } from 'node:crypto';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { safeText } from '../../../../src/base/safe-text.js';
@@ -15,10 +14,11 @@ import { widestLimit } from '../../../../src/verify/moment/facts.js';
 import type { JudgedMoment } from '../../../../src/verify/moment/index.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
 import { jsonOf } from '../../cli/answers.js';
-import { formatNs } from '../../cli/durations.js';
-import type { Json } from '../../cli/output/output.js';
+import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { subjectOf } from '../../../../src/operator/units.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 
@@ -77,15 +77,6 @@ export function auditText(statement: TimeAuditStatement): string {
   const { sequence, audited, measuredAt, auditor, result, limits } = statement;
   const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
   return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
-}
-
-/** In one line, as OpenSSL reads it. Certificates of other authorities may hold what it cannot. */
-export function subjectOf(der: Uint8Array): string {
-  try {
-    return new X509Certificate(der).subject.replaceAll('\n', ', ');
-  } catch {
-    return 'a certificate whose subject cannot be read';
-  }
 }
 
 export const answerJson = ({ answer, covered, missing, knownAt, device, doubts, leapTable }: Judged) => ({

@@ -2,8 +2,9 @@
 
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { command, optional } from '../../cli/options.js';
+import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
+import { optional } from '../../../shared/options.js';
 
 export const pageCommand = command(
   'page',

@@ -24,15 +24,17 @@ import { jsonOf } from '../../cli/answers.js';
 import { listedDoubts } from './contents.js';
 import { doubtsFilesOf, givenToVerify, isBracket, readEvidenceFile } from './files.js';
 import { confirmationFields } from './confirmation-text.js';
-import { formatNs, parseInstant } from '../../cli/durations.js';
+import { parseInstant } from '../../cli/durations.js';
 import { answerJson, auditFields, momentJson, printAnswer, type Fields } from './moment-text.js';
-import { command, flag, needed, optional } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
-import type { Json } from '../../cli/output/output.js';
+import { command } from '../../cli/options.js';
+import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
-import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 export const finalFlag = flag(
   'exit with 6 unless the answer is yes; without it a provisional answer exits with 0',

@@ -14,13 +14,14 @@ import type { ListedDoubts } from '../../../../src/operator/doubts.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { dataDir, tellOfReading, type LogFlags } from '../audit/index.js';
 import { warnOfOtherLabels } from '../clock/answers.js';
-import { deviceNamed, theDevice } from '../../cli/device-lookup.js';
-import { utc } from '../../cli/durations.js';
+import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
-import type { Json } from '../../cli/output/output.js';
+import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
-import { renderTable, type Column } from '../../cli/output/table.js';
-import { command, flag } from '../../cli/options.js';
+import { renderTable, type Column } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { flag } from '../../../shared/options.js';
 
 const DAY = 86_400_000_000_000n;
 

@@ -10,21 +10,13 @@ import { keyCommands } from './keys.js';
 import { historyCommand } from './history.js';
 import { listCommand, showCommand } from './list.js';
 import { parseDuration } from '../../cli/durations.js';
-import { usageError } from '../../cli/outcome.js';
 import { submitOrder } from '../../order/submit.js';
 import { unitCommands } from './units.js';
-import { requireHarmlessFor } from '../policy/gaps.js';
+import { requireHarmlessFor } from '../../../../src/operator/orders/policy-gaps.js';
 import { deviceId } from '../../cli/settings.js';
-import {
-  command,
-  flag,
-  group,
-  needed,
-  optional,
-  reason,
-  type Command,
-  withDryRun,
-} from '../../cli/options.js';
+import { command, group, reason, type Command, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 const lengths = {
   limit: 'limit',

@@ -4,14 +4,14 @@
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
-import { fingerprintOf } from '../../cli/answers.js';
-import { clientsOf } from './list.js';
-import { deviceNamed } from '../../cli/device-lookup.js';
+import { deviceNamed } from '../../../../src/operator/device-lookup.js';
 import { submitOrder } from '../../order/submit.js';
-import { usageError } from '../../cli/outcome.js';
 import { deviceId } from '../../cli/settings.js';
-import type { Connected } from '../../cli/settings.js';
-import { command, needed, reason, type Command, withDryRun } from '../../cli/options.js';
+import { command, reason, type Command, withDryRun } from '../../cli/options.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { clientsOf, fingerprintOf } from '../../../../src/operator/answers.js';
+import { needed } from '../../../shared/options.js';
 
 const add = command(
   'add-key <certificate>',

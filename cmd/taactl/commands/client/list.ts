@@ -2,9 +2,6 @@
 
 import type { AuditPolicy__Output } from '../../../../src/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { sha256 } from '../../../../src/base/crypto.js';
 import { deviceOf } from '../../../../src/console/routes/devices.js';
 import { survey } from '../../../../src/console/routes/survey.js';
 import {
@@ -16,27 +13,17 @@ import {
 } from '../../../../src/console/view/devices.js';
 import { span } from '../../../../src/console/view/format.js';
 import { textOf } from '../../../../src/console/view/html.js';
-import { readUnitCertificate } from '../../../../src/verify/time-stamp-token.js';
-import { fingerprintOf, jsonOf, word } from '../../cli/answers.js';
-import { unitsOf } from './units.js';
-import { nameOf } from '../../../../src/operator/device-name.js';
-import { deviceNamed } from '../../cli/device-lookup.js';
-import { formatNs, formatSpan } from '../../cli/durations.js';
-import { subjectOf } from '../cert/moment-text.js';
-import type { Json } from '../../cli/output/output.js';
-import { deviceId, print, withConnection, type Connected } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
+import { jsonOf } from '../../cli/answers.js';
+import { nameOf, deviceNamed } from '../../../../src/operator/device-lookup.js';
+import type { Json } from '../../../shared/output/output.js';
+import { deviceId, print, withConnection } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-
-/** @param device its id; empty: all. What a person typed goes through `deviceNamed` */
-export async function clientsOf(
-  { connection }: Connected,
-  device: string,
-): Promise<readonly Client__Output[]> {
-  await connection.askNewest();
-  const { value } = await connection.call('ListClients', { device });
-  return value.clients;
-}
+import type { Connected } from '../../../../src/operator/connection.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { formatSpan } from '../../../../src/operator/time-text.js';
+import { fingerprintOf, word, clientsOf } from '../../../../src/operator/answers.js';
+import { unitsOf, unitOf } from '../../../../src/operator/units.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
 export interface ListedClient extends Client__Output {
@@ -110,20 +97,6 @@ const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: 
     compromised,
   })),
 });
-
-/** A certificate of a time-stamping unit, as it is named and told apart. */
-export function unitOf(der: Uint8Array): {
-  readonly subject: string;
-  readonly sha256: string;
-  readonly until: string;
-} {
-  const read = readUnitCertificate(der);
-  return {
-    subject: subjectOf(der),
-    sha256: hexOf(sha256(der)),
-    until: read === null ? '-' : posixLabel(read.notAfter),
-  };
-}
 
 function stateOf({ judged: { state }, stopAcknowledged }: JudgedClient): string {
   if (!isTroubled(state)) return 'active';

@@ -11,13 +11,16 @@ import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { readUnitCertificate, type UnitCertificate } from '../../../../src/verify/time-stamp-token.js';
 import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
-import { decodeUnits, encodeUnits, MAX_UNITS, type Units } from '../../../../src/verify/moment/units.js';
-import { deviceNamed } from '../../cli/device-lookup.js';
+import { encodeUnits, MAX_UNITS, type Units } from '../../../../src/verify/moment/units.js';
+import { deviceNamed } from '../../../../src/operator/device-lookup.js';
 import { submitOrder } from '../../order/submit.js';
-import { usageError } from '../../cli/outcome.js';
-import { deviceId, type Connected, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { readFileOf } from '../../cli/trust.js';
-import { needed, type Command, withDryRun } from '../../cli/options.js';
+import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { readFileOf } from '../../../../src/operator/trust.js';
+import { type Command, withDryRun } from '../../cli/options.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { unitsOf } from '../../../../src/operator/units.js';
+import { needed } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
   (cli, session) =>
@@ -117,11 +120,4 @@ async function submitChange(
     };
   };
   await submitOrder(flags, session, act, () => details);
-}
-
-/** The certificates behind the hash that a device has. */
-export async function unitsOf({ connection }: Connected, hash: Uint8Array): Promise<Units> {
-  if (hash.length === 0) return [];
-  const { value } = await connection.call('GetBody', { hash });
-  return decodeUnits(new Uint8Array(value.body)) ?? [];
 }

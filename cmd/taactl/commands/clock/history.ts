@@ -7,12 +7,16 @@ import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import type { ClockHistoryFact, Period } from '../../../../src/auditor/clock-charts/history.js';
 import { warnOfOtherLabels } from './answers.js';
-import { formatNs, formatPs, parseDuration, parseInstant, readable, utc } from '../../cli/durations.js';
-import { usageError } from '../../cli/outcome.js';
-import type { Json } from '../../cli/output/output.js';
-import { print, printFields, withConnection, type Connected, type Session } from '../../cli/settings.js';
-import { renderTable } from '../../cli/output/table.js';
-import { command, needed, optional } from '../../cli/options.js';
+import { formatPs, parseDuration, parseInstant } from '../../cli/durations.js';
+import type { Json } from '../../../shared/output/output.js';
+import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { formatNs, readable } from '../../../../src/time/length-text.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { needed, optional } from '../../../shared/options.js';
 
 const kinds = ['comparison', 'transition', 'anomaly', 'leap', 'run', 'correction'] as const;
 

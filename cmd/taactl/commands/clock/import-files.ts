@@ -7,8 +7,8 @@ import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../../src/authority/file
 import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
 import { LeapTableError } from '../../../../src/time/leap-table.js';
 import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import type { Connected } from '../../cli/settings.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 
 /** The version from which on files are read as people have them. */
 const SINCE = 6;

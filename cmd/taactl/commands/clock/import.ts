@@ -1,16 +1,16 @@
 /** `taactl clock import …`: what becomes known after the fact, put on record beside the original measurements. */
 
-import { parseCggtts } from '../../../../src/time/cggtts.js';
-import type { CggttsFile } from '../../../../src/time/cggtts.js';
+import { parseCggtts, type CggttsFile } from '../../../../src/time/cggtts.js';
 import { parseCircularT } from '../../../../src/time/circular-t.js';
 import { commonView, isMeanOfSeveral, type CommonView } from '../../../../src/time/common-view.js';
 import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { formatPs } from '../../cli/durations.js';
 import { readImports, readInForce, requireRoom, textOf } from './import-files.js';
-import { usageError } from '../../cli/outcome.js';
 import { submitOrder } from '../../order/submit.js';
-import { command, group, needed, withDryRun } from '../../cli/options.js';
+import { command, group, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { needed } from '../../../shared/options.js';
 
 /** With the files exchanged, the correction would be recorded for good with the wrong sign. */
 function requireSides(own: CggttsFile, nict: CggttsFile): void {

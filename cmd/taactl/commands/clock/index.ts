@@ -6,19 +6,23 @@ import { formatUtcOf } from '../../../../src/time/utc-label.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import type { Instant__Output } from '../../../../src/wire/gen/taa/v1/Instant.js';
 import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
-import { word, yesNo } from '../../cli/answers.js';
+import { yesNo } from '../../cli/answers.js';
 import { listedClients } from '../client/list.js';
-import { boundOf, clocksOf, type ClockAnswer } from './answers.js';
+import { clocksOf } from './answers.js';
 import { historyCommand, plotCommand } from './history.js';
 import { importCommand } from './import.js';
 import { leapCommand } from './leap.js';
 import { releaseCommand } from './release.js';
-import { formatNs } from '../../cli/durations.js';
 import { rejectionText } from './rejections.js';
-import { print, printFields, withConnection, type Connected, type Session } from '../../cli/settings.js';
-import { answerJson, column, statusOfAll } from '../status.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
-import { command, group, needed } from '../../cli/options.js';
+import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
+import { answerJson, column } from '../status/index.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { command, group } from '../../cli/options.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { statusOfAll, word } from '../../../../src/operator/answers.js';
+import { boundOf, type ClockAnswer } from '../../../../src/operator/clocks.js';
+import { needed } from '../../../shared/options.js';
 
 // ---- status --------------------------------------------------------------------------------------------------------
 

@@ -4,16 +4,18 @@ import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
 import { parseLeapTable } from '../../../../src/time/leap-table.js';
 import type { FileRules } from '../../../../src/time/transfer-text.js';
 import { daysFromCivil } from '../../../../src/time/utc-label.js';
-import { posixLabel } from '../../../../src/base/calendar.js';
 import { jsonOf } from '../../cli/answers.js';
-import { clocksOf, leapOfNodes, type ClockAnswer, type NodeLeap } from './answers.js';
+import { clocksOf } from './answers.js';
 import { readInForce } from './import-files.js';
-import { usageError } from '../../cli/outcome.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { answerJson, column } from '../status.js';
+import { answerJson, column } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
-import { renderTable } from '../../cli/output/table.js';
-import { command, flag, needed, type Command, withDryRun } from '../../cli/options.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { command, type Command, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { leapOfNodes, type ClockAnswer } from '../../../../src/operator/clocks.js';
+import { day, stoppedBy, changes, besideLists } from '../../../../src/operator/orders/leap-checks.js';
+import { flag, needed } from '../../../shared/options.js';
 
 const show = command(
   ['show', '$0'],
@@ -32,9 +34,6 @@ const show = command(
       print(session, flags, document, () => leapTable(answers));
     }),
 );
-
-const day = (posix: string | undefined): string =>
-  posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
 
 function leapTable(answers: readonly ClockAnswer[]): string {
   const nodes = renderTable<ClockAnswer>(
@@ -136,35 +135,6 @@ function endOfList(expiresPosix: bigint): string {
   return `${end}: it HAS ENDED, so nothing is issued across a month's end that no entry covers; fetch the current list`;
 }
 
-/**
- * A node with another list than the approved one stops measuring and issuing at once.
- * @param mayStopAll the operator confirmed it
- * @throws CliError usage when no node has it: an older list cannot be approved again
- */
-export function stoppedBy(
-  approved: string,
-  nodes: readonly NodeLeap[],
-  mayStopAll = false,
-): readonly (readonly [string, string])[] {
-  const others = nodes.filter(({ tableHash }) => tableHash !== approved).map(({ node }) => node);
-  if (others.length === 0) return [];
-  if (others.length === nodes.length && !mayStopAll) {
-    throw usageError(
-      `--file: no node has this list (clock.leapSeconds), so that all would stop issuing: ${others.join(', ')}; install it first, then approve it`,
-    );
-  }
-  return [
-    [
-      'NOT ISSUING',
-      `${others.join(', ')}, from now on until this list is installed there (clock.leapSeconds)`,
-    ],
-  ];
-}
-
-const changes = { insert: 1, remove: -1, none: 0 } as const;
-/** By the number in an order. */
-export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
-
 const enter = command(
   'enter',
   'enter what was announced about the end of a month that the list does not cover',
@@ -191,37 +161,6 @@ const enter = command(
     );
   },
 );
-
-/**
- * The consequences of an entry if the nodes' lists cover the same midnight.
- * @throws CliError usage for a past month that a list covers: the entry could not settle anything any more
- */
-export function besideLists(
-  midnight: bigint,
-  change: keyof typeof changes,
-  nodes: readonly NodeLeap[],
-): readonly (readonly [string, string])[] {
-  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
-  if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
-    throw usageError(
-      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a month to come`,
-    );
-  }
-  const follows = 'nothing is issued from an hour before that midnight until they agree';
-  const other = covering.find(
-    ({ midnightPosixS, list }) => BigInt(midnightPosixS) === midnight && list !== change,
-  );
-  if (other !== undefined) {
-    return [
-      [
-        'CONTRADICTION',
-        `the list says ${other.list}: ${follows}; to take this back, enter --change ${other.list}`,
-      ],
-    ];
-  }
-  const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
-  return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
-}
 
 /** 00:00:00 UTC of the first of the month after. @throws CliError usage */
 function endOf(month: string): bigint {

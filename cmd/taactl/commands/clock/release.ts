@@ -4,7 +4,8 @@ import type { Argv } from 'yargs';
 import type { ClockRelease } from '../../../../src/authority/model.js';
 import { submitOrder } from '../../order/submit.js';
 import type { GlobalFlags, Session } from '../../cli/settings.js';
-import { needed, withDryRun } from '../../cli/options.js';
+import { withDryRun } from '../../cli/options.js';
+import { needed } from '../../../shared/options.js';
 
 const releases: Readonly<Record<string, ClockRelease>> = {
   latch: 'latch',

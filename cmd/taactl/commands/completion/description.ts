@@ -4,30 +4,7 @@ import type { Argv, Options } from 'yargs';
 import { loadCommands } from '../../commands.js';
 import { declareWatch } from '../../cli/modes.js';
 import { globalOptions, type GlobalFlags, type Session } from '../../cli/settings.js';
-
-export interface OptionDescription {
-  /** Without dashes. */
-  readonly name: string;
-  readonly alias: string | null;
-  readonly describe: string;
-  readonly takesValue: boolean;
-  readonly isRequired: boolean;
-  /** Empty: any value. */
-  readonly choices: readonly string[];
-  readonly default: string | null;
-}
-
-export interface CommandDescription {
-  /** Behind `taactl`; none for the program itself. */
-  readonly words: readonly string[];
-  /** What follows the words, e.g. `<device> [certificates..]`. */
-  readonly synopsis: string;
-  readonly describe: string;
-  readonly positionals: readonly OptionDescription[];
-  /** Its own: those of the program hold for every command. */
-  readonly options: readonly OptionDescription[];
-  readonly commands: readonly CommandDescription[];
-}
+import type { OptionDescription, CommandDescription } from '../../../shared/completion.js';
 
 type Declare = (cli: Argv<GlobalFlags>) => unknown;
 
@@ -91,9 +68,3 @@ export async function describeProgram(): Promise<CommandDescription> {
     for (const command of commands) command(cli, nowhere);
   });
 }
-
-/** The command and all below it, each before its own. */
-export const everyCommand = (command: CommandDescription): readonly CommandDescription[] => [
-  command,
-  ...command.commands.flatMap(everyCommand),
-];

@@ -1,6 +1,6 @@
 /** `taactl completion`. */
 
-import { completionScript, shells } from './script.js';
+import { completionScript, shells } from '../../../shared/completion.js';
 import { describeProgram } from './description.js';
 import { command } from '../../cli/options.js';
 import { plurals } from '../../words.js';

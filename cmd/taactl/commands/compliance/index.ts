@@ -9,9 +9,7 @@ import type { Scheme } from '../../../../src/compliance/core/scheme.js';
 import { schemeNames, schemes, type SchemeName } from '../../../../src/compliance/core/schemes/index.js';
 import type { Table } from '../../../../src/compliance/core/table.js';
 import { entryKinds } from '../../../../src/register/kinds.js';
-import type { Source } from './source.js';
-import { command, group, needed, optional } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
+import { command, group } from '../../cli/options.js';
 import {
   print,
   printFields,
@@ -20,7 +18,10 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { readGenesisFile } from '../../cli/trust.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import type { Source } from '../../../../src/auditor/compliance-source.js';
+import { needed, optional } from '../../../shared/options.js';
 
 const defaultScheme: SchemeName = 'japan-taa';
 

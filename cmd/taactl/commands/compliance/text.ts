@@ -18,7 +18,7 @@ import {
   type Table,
   type Task,
 } from '../../../../src/compliance/core/table.js';
-import { printable, renderTable } from '../../cli/output/table.js';
+import { printable, renderTable } from '../../../shared/output/table.js';
 
 /** Red stands out without colours, too. */
 const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));

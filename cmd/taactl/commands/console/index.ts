@@ -1,7 +1,8 @@
 /** `taactl console`: the cluster in a browser, with the person's own certificate. */
 
 import { command } from '../../cli/options.js';
-import { print, resolveFlags, wholeNumber, withConnection, type Session } from '../../cli/settings.js';
+import { print, resolveFlags, withConnection, type Session } from '../../cli/settings.js';
+import { wholeNumber } from '../../../../src/operator/errors.js';
 
 export const consoleCommand = command(
   'console',
@@ -18,9 +19,9 @@ export const consoleCommand = command(
     const port = wholeNumber('--port', flags.port, 0, 65_535);
     return withConnection(flags, session, async (reach) => {
       const { startConsole } = await import('../../../../src/console/server.js');
-      const { consolePages } = await import('./pages.js');
+      const { consolePages } = await import('../../../../src/console/pages.js');
       const { openInBrowser } = await import('../../../../src/console/opener.js');
-      const { terminalOn } = await import('./terminal.js');
+      const { terminalOn } = await import('../../../shared/console-terminal.js');
       const pages = consolePages(resolveFlags(flags, session).genesis);
       const terminal = terminalOn(process.stdin, session.stderr);
       try {

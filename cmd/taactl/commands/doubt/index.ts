@@ -2,26 +2,22 @@
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
-import { nameOf } from '../../../../src/operator/device-name.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { isSameDoubt } from '../../../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import {
-  certificatesTable,
-  doubtJson,
-  doubtSentence,
-  DOUBTS_NOT_KEPT,
-  parseEnd,
-  periodText,
-  readDoubts,
-  UNKNOWN_DOUBTS,
-} from './text.js';
-import { command, group, optional, reason, withDryRun } from '../../cli/options.js';
-import { requireVersion, submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { print, withConnection, type Connected, type Session } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
+import { certificatesTable, doubtJson, parseEnd, readDoubts } from './text.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { print, withConnection, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { requireVersion } from '../../../../src/operator/orders/acceptance.js';
+import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
+import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../../../../src/operator/doubts.js';
+import { optional } from '../../../shared/options.js';
+import { nameOf } from '../../../../src/operator/device-lookup.js';
 
 const doubtNumber = {
   type: 'string',

@@ -1,8 +1,9 @@
 /** `taactl drill …`: each does the real thing, and leaves its protocol in the register. */
 
 import { parseDuration } from '../../cli/durations.js';
-import { command, group, needed } from '../../cli/options.js';
+import { command, group } from '../../cli/options.js';
 import { deviceId } from '../../cli/settings.js';
+import { needed } from '../../../shared/options.js';
 
 const entry = {
   type: 'number',
@@ -27,7 +28,7 @@ const restore = command(
       .option('entry', entry),
   async (flags, session) => {
     const { holdDrill } = await import('./entry.js');
-    const { restoreDrill } = await import('./restore.js');
+    const { restoreDrill } = await import('../../../../src/drills/restore.js');
     const { from, keys = [], keysPassphraseFile: passphraseFiles = [] } = flags;
     await holdDrill(flags, session, (connected) => restoreDrill(connected, { from, keys, passphraseFiles }));
   },
@@ -40,7 +41,7 @@ const stop = command(
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
     const { holdDrill } = await import('./entry.js');
-    const { stopDrill } = await import('./stop.js');
+    const { stopDrill } = await import('../../../../src/drills/stop.js');
     await holdDrill(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
   },
 );
@@ -56,7 +57,7 @@ const siteLoss = command(
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
     const { holdDrill } = await import('./entry.js');
-    const { siteLossDrill } = await import('./site-loss.js');
+    const { siteLossDrill } = await import('../../../../src/drills/site-loss.js');
     await holdDrill(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
   },
 );
@@ -69,7 +70,7 @@ const leapSecond = command(
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
     const { holdDrill } = await import('./entry.js');
-    const { leapSecondDrill } = await import('./leap-second.js');
+    const { leapSecondDrill } = await import('../../../../src/drills/leap-second.js');
     await holdDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );

@@ -1,26 +1,30 @@
 /** `taactl node …`: the members of the cluster: who they are, how far they are, and orders about them; what a stopped one's directory holds. */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Argv } from 'yargs';
-import type { Connection } from '../../../../src/operator/connection.js';
 import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
 import type { Member } from '../../../../src/verify/members/membership.js';
-import { awaitedAttestation } from '../../order/attestation.js';
 import { inspectCommand } from './inspect.js';
 import { listCommand } from './list.js';
 import { checkBeforeProposing, rehearse, submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { isAddress, print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { bestView, leads, statusOfAll, unseenLeader, type StatusAnswer } from '../status.js';
-import { renderFields } from '../../cli/output/table.js';
+import {
+  isAddress,
+  print,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+  warnerOf,
+} from '../../cli/settings.js';
+import { unseenLeader } from '../status/index.js';
+import { renderFields } from '../../../shared/output/table.js';
 import { waitingIn } from '../../order/waiting.js';
-import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { lookAhead } from '../../../../src/operator/orders/membership-checks.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { bestView, leads, statusOfAll, type StatusAnswer } from '../../../../src/operator/answers.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 /** An election, and the time that the old leader gives it. */
 const TRANSFER_DEADLINE_MS = 15_000;
-/** An election takes less, unless a majority is down. */
-const ELECTION_MS = 5_000;
-const ASK_AGAIN_MS = 500;
 
 const renewIssuing = command(
   'renew-issuing <certificate>',
@@ -144,7 +148,7 @@ async function submit(
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
     const act = await actOf(connection.cluster);
-    await lookAhead(connection, session, act, flags.force);
+    await lookAhead(connection, warnerOf(session), act, flags.force);
     if (flags.dryRun === true) return rehearse(flags, session, connected, [{ order: act }]);
     await checkBeforeProposing(connection, session, act);
     const { signAndSubmit } = await import('../../../../src/operator/ordering.js');
@@ -177,78 +181,6 @@ function nextOf(act: MembershipOrder): string {
   return act.command === 'promoteNode'
     ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} takes it out`
     : next;
-}
-
-/**
- * Tells the consequences of an order before it is committed.
- * @param isForced undefined for a command that cannot be forced
- * @throws CliError if it would stop certificates and is not forced
- */
-export async function lookAhead(
-  connection: Connection,
-  session: Session,
-  act: MembershipOrder,
-  isForced: boolean | undefined,
-): Promise<void> {
-  const { changeBy, fragilityAfter, missingToAttest } = await import('../../../../src/operator/fragility.js');
-  const answers = await (isForced === true ? statusOfAll(connection) : ledAnswers(connection, isForced));
-  const awaited = awaitedAttestation(answers);
-  if (awaited !== null) throw new CliError(exitCodes.failed, 'CHANGE_IN_PROGRESS', awaited);
-  const change = await changeBy(connection, act);
-  if (change === null) return;
-  const active = isForced === true ? null : activeMembers(answers);
-  if (active === null && isForced !== true)
-    session.stderr.write(
-      'taactl: the leader did not answer, so nobody said whether enough members run to sign this change; taactl node list\n',
-    );
-  const missing = active === null ? null : missingToAttest(change, active);
-  if (missing !== null) {
-    throw new CliError(
-      exitCodes.failed,
-      'TOO_FEW_SIGN',
-      `no certificate would be issued until ${missing} is back, whose signature this change needs; bring it back first, ` +
-        `or replace it before the others${isForced === undefined ? '' : '; --force orders it all the same'}`,
-    );
-  }
-  // Two voters tolerate no failure at all.
-  const fragility = fragilityAfter(change);
-  if (fragility !== null) session.stderr.write(`taactl: once this is in force, ${fragility}\n`);
-}
-
-/**
- * The nodes' answers with that of the leader, who alone knows who is down. Followers may name one that has just died. If somebody leads
- * who is not among the endpoints or does not answer us, theirs are all that there is.
- * @throws CliError if nobody leads after some seconds
- */
-async function ledAnswers(
-  connection: Connection,
-  isForced: boolean | undefined,
-): Promise<readonly StatusAnswer[]> {
-  const deadline = performance.now() + ELECTION_MS;
-  for (;;) {
-    const answers = await statusOfAll(connection);
-    const view = bestView(answers);
-    const isAsked = connection.nodes.some(({ endpoint }) => endpoint.node === view?.leader);
-    const isOver = performance.now() >= deadline;
-    if (view === undefined || leads(view) || (view.leader !== '' && (isOver || !isAsked))) return answers;
-    if (isOver)
-      throw new CliError(
-        exitCodes.notReachable,
-        'NO_QUORUM',
-        'nobody leads, so that nobody knows which members are down and whether this change would stop certificates; ' +
-          `taactl status says who does not answer${isForced === undefined ? '' : '; --force orders it all the same'}`,
-      );
-    await delay(ASK_AGAIN_MS);
-  }
-}
-
-/** Null if the leader did not answer: only the leader knows who is down. */
-function activeMembers(answers: readonly StatusAnswer[]): readonly string[] | null {
-  const view = bestView(answers);
-  if (view === undefined || !leads(view)) return null;
-  return view.nodes.flatMap(({ node, recentlyActive }) =>
-    recentlyActive || node === view.node ? [node] : [],
-  );
 }
 
 // ---- rolling upgrade -----------------------------------------------------------------------------------------------

@@ -4,11 +4,11 @@ import type { Argv } from 'yargs';
 import { hexOf } from '../../../../src/base/bytes.js';
 import type { Inspection } from '../../../../src/store/index.js';
 import { jsonOf } from '../../cli/answers.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import type { Json } from '../../cli/output/output.js';
+import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
-import { needed } from '../../cli/options.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { needed } from '../../../shared/options.js';
 
 /** Entries that one call shows at most. */
 const MAX_ENTRIES = 10_000;

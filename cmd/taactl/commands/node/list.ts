@@ -5,9 +5,10 @@ import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { bestView, leads, preferenceOf, statusOfAll, unseenLeader, type StatusAnswer } from '../status.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
+import { preferenceOf, unseenLeader } from '../status/index.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
+import { bestView, leads, statusOfAll, type StatusAnswer } from '../../../../src/operator/answers.js';
 
 export const listCommand = command(
   'list',

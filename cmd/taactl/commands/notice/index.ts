@@ -10,11 +10,12 @@ import { builtinText } from '../../../../src/notices/index.js';
 import { emailOf } from './addresses.js';
 import { mailTestRows, mailTestText } from './mail-test.js';
 import { parseInstant } from '../../cli/durations.js';
-import { command, group, optional, withDryRun } from '../../cli/options.js';
+import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
-import { print, wholeNumber, withConnection } from '../../cli/settings.js';
-import { renderTable } from '../../cli/output/table.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { wholeNumber, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { optional } from '../../../shared/options.js';
 
 const subscriber = optional('only this subscriber; default: all of them');
 

@@ -3,9 +3,10 @@
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import type { TestMailResponse__Output } from '../../../../src/wire/gen/taa/v1/TestMailResponse.js';
 import type { RpcError } from '../../../../src/wire/rpc-error.js';
-import { exitCodeOf, exitCodes } from '../../cli/outcome.js';
-import type { NodeAnswer } from '../status.js';
-import { renderTable } from '../../cli/output/table.js';
+import { exitCodeOf } from '../../../shared/outcome.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { exitCodes } from '../../../../src/operator/errors.js';
+import type { NodeAnswer } from '../../../../src/operator/answers.js';
 
 export type MailTestRow = Readonly<TestMailResponse__Output> & {
   readonly node: string;

@@ -6,15 +6,19 @@ import type { CborObject } from '../../../../src/base/cbor.js';
 import { DRILL_DAYS, drills } from '../../../../src/register/drills.js';
 import { jsonOf } from '../../cli/answers.js';
 import { auditFields } from '../client/list.js';
-import { peopleOf, warnWithoutSpare } from '../../order/approvers.js';
-import { formatNs, formatSpan, parseDuration } from '../../cli/durations.js';
+import { warnWithoutSpare } from '../../order/approvers.js';
+import { parseDuration } from '../../cli/durations.js';
 import { submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { requireHarmless } from './gaps.js';
-import { signaturesText } from '../../order/changes.js';
+import { requireHarmless } from '../../../../src/operator/orders/policy-gaps.js';
+import { signaturesText } from '../../../../src/operator/orders/changes.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
-import { command, group, needed, withDryRun } from '../../cli/options.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { command, group, withDryRun } from '../../cli/options.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { formatNs } from '../../../../src/time/length-text.js';
+import { formatSpan } from '../../../../src/operator/time-text.js';
+import { peopleOf } from '../../../../src/operator/orders/approvers.js';
+import { needed } from '../../../shared/options.js';
 
 const show = command(
   'show',

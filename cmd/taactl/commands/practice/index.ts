@@ -5,18 +5,12 @@ import { join } from 'node:path';
 import { dayText } from '../../../../src/files/written-day.js';
 import type { Version } from '../../../../src/practice/version.js';
 import { documentMaker } from '../register/entry-options.js';
-import { command, flag, group, needed, optional, withDryRun } from '../../cli/options.js';
+import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes } from '../../cli/outcome.js';
-import {
-  print,
-  printFields,
-  wholeNumber,
-  withConnection,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
-import { printable, renderTable } from '../../cli/output/table.js';
+import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { printable, renderTable } from '../../../shared/output/table.js';
+import { wholeNumber, CliError, exitCodes } from '../../../../src/operator/errors.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 const directory = needed('directory with policy.ja.md, policy.en.md, or both');
 const out = needed('new directory for the files');
@@ -33,7 +27,7 @@ const printFiles = (session: Session, flags: GlobalFlags, files: readonly string
   print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
 
 async function writtenFor(session: Session, from: string) {
-  const { writtenIn } = await import('./versions.js');
+  const { writtenIn } = await import('../../../../src/procedures/practice-versions.js');
   return writtenIn(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
 }
 
@@ -42,7 +36,7 @@ const draft = command(
   'write a TAA policy to begin with, in Japanese and English; what only you know is marked',
   (sub) => sub.option('out', out).option('published', flag('begin with the newest version of the cluster')),
   async (flags, session) => {
-    const { fileOf, versionsIn } = await import('./versions.js');
+    const { fileOf, versionsIn } = await import('../../../../src/procedures/practice-versions.js');
     const texts = flags.published
       ? await withConnection(
           flags,
@@ -90,7 +84,7 @@ const check = command(
     sub.positional('directory', directory).option('page', optional('new HTML file: the page as it would be')),
   async (flags, session) => {
     const written = await writtenFor(session, flags.directory);
-    const { publishedIn, termsOf } = await import('./versions.js');
+    const { publishedIn, termsOf } = await import('../../../../src/procedures/practice-versions.js');
     const { versionOf } = await import('./publish.js');
     await withConnection(flags, session, async (connected) => {
       const last = (await publishedIn(connected))?.newest ?? null;
@@ -130,7 +124,7 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { termsOf, versionsIn } = await import('./versions.js');
+      const { termsOf, versionsIn } = await import('../../../../src/procedures/practice-versions.js');
       const { outdatedIn } = await import('../../../../src/practice/terms.js');
       const [newest] = await versionsIn(connected, Infinity);
       const outdated = [...outdatedIn(newest.stated, await termsOf(connected))];
@@ -161,7 +155,7 @@ const diff = command(
   (sub) => sub.positional('older', { type: 'number' }).positional('newer', { type: 'number' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { versionsIn } = await import('./versions.js');
+      const { versionsIn } = await import('../../../../src/procedures/practice-versions.js');
       const given = (name: 'older' | 'newer') =>
         flags[name] === undefined ? undefined : wholeNumber(name, flags[name], 1);
       const versions = await versionsIn(connected);
@@ -219,7 +213,7 @@ const exportCommand = command(
   (sub) => sub.option('out', needed('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { versionsIn } = await import('./versions.js');
+      const { versionsIn } = await import('../../../../src/procedures/practice-versions.js');
       const { fetchDocument } = await import('../../../../src/operator/documents.js');
       const { pageName } = await import('../../../../src/practice/page.js');
       const versions = await versionsIn(connected);

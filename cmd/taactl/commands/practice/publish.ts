@@ -16,12 +16,18 @@ import {
 import { MAX_FILES } from '../../../../src/register/entry.js';
 import { entryKinds } from '../../../../src/register/kinds.js';
 import { parseInstant } from '../../cli/durations.js';
-import { responsibleAs, surroundingOf } from '../register/entry-names.js';
-import { parseDay, sendAll, textsDocument } from '../register/entry-options.js';
-import { keptDocuments, withTexts } from '../register/entries.js';
-import { usageError } from '../../cli/outcome.js';
-import { publishedIn, termsOf, type Published, type Written } from './versions.js';
-import type { Connected } from '../../cli/settings.js';
+import { responsibleAs, surroundingOf } from '../../../../src/operator/register/entry-names.js';
+import { parseDay } from '../register/entry-options.js';
+import { keptDocuments, withTexts } from '../../../../src/operator/register/entries.js';
+import {
+  publishedIn,
+  termsOf,
+  type Published,
+  type Written,
+} from '../../../../src/procedures/practice-versions.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { sendAll, textsDocument } from '../../../../src/operator/register/entry-documents.js';
 
 export interface PublishFlags {
   readonly url?: string | undefined;

@@ -1,21 +1,22 @@
 /** `taactl recovery review` and `release`: from a recovered cluster that holds every device back to service. */
 
-import { theDevice } from '../../cli/device-lookup.js';
-import { command, flag, optional, reason, withDryRun } from '../../cli/options.js';
+import { theDevice } from '../../../../src/operator/device-lookup.js';
+import { command, reason, withDryRun } from '../../cli/options.js';
 import { rehearse } from '../../order/submit.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
 import {
   print,
   required,
   resolveFlags,
   withConnection,
-  type Connected,
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { readGenesisFile } from '../../cli/trust.js';
-import type { Findings, KeptReceipts } from './findings.js';
-import type { Plan } from './release.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import type { Findings, KeptReceipts } from '../../../../src/procedures/recovery/findings.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import type { Plan } from '../../../../src/procedures/recovery/release.js';
+import { flag, optional } from '../../../shared/options.js';
 
 const receipts = {
   type: 'string',
@@ -41,7 +42,8 @@ async function release(
   findings: Findings,
   plan: Plan,
 ): Promise<void> {
-  const { carryOut, openMissingIncident, releasedText } = await import('./release.js');
+  const { carryOut, releasedText } = await import('./release.js');
+  const { openMissingIncident } = await import('../../../../src/procedures/recovery/release.js');
   const { documentMaker } = await import('../register/entry-options.js');
   await openMissingIncident(connected, findings, await documentMaker(flags, session));
   const result = await carryOut(connected, session, plan);
@@ -64,7 +66,7 @@ export const reviewCommand = command(
     }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { findingsOf } = await import('./findings.js');
+      const { findingsOf } = await import('../../../../src/procedures/recovery/findings.js');
       const kept = keptReceipts(flags, session);
       const look = (): Promise<Findings> => findingsOf(connected.connection, kept);
       const findings = await look();
@@ -115,8 +117,8 @@ export const releaseCommand = command(
       .toLowerCase()
       .replace(/[^0-9a-z]/g, '');
     return withConnection(flags, session, async (connected) => {
-      const { findingsOf } = await import('./findings.js');
-      const { listedIn, planOf } = await import('./release.js');
+      const { findingsOf } = await import('../../../../src/procedures/recovery/findings.js');
+      const { listedIn, planOf } = await import('../../../../src/procedures/recovery/release.js');
       const findings = await findingsOf(connected.connection, keptReceipts(flags, session));
       if (given !== findings.confirmation.replace('-', ''))
         throw usageError(

@@ -4,14 +4,20 @@ import { createInterface } from 'node:readline';
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { namesIn } from '../../../../src/files/device-list.js';
 import { signAndSubmit } from '../../../../src/operator/ordering.js';
-import { theDevice } from '../../cli/device-lookup.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import type { Connected, Session } from '../../cli/settings.js';
-import { printable } from '../../cli/output/table.js';
+import { theDevice } from '../../../../src/operator/device-lookup.js';
+import type { Session } from '../../cli/settings.js';
+import { printable } from '../../../shared/output/table.js';
 import { waitingIn } from '../../order/waiting.js';
-import type { DeviceFindings, Findings } from './findings.js';
-import { listedIn, planOf, type Plan } from './release.js';
-import { devicesText, lostPeriod, peopleText, reasonToStopAgain, summaryText } from './text.js';
+import {
+  type DeviceFindings,
+  type Findings,
+  lostPeriod,
+  reasonToStopAgain,
+} from '../../../../src/procedures/recovery/findings.js';
+import { devicesText, peopleText, summaryText } from './text.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { listedIn, planOf, type Plan } from '../../../../src/procedures/recovery/release.js';
 
 const AGAIN = 'entered again after the recovery';
 

@@ -14,12 +14,13 @@ import {
   type Recovery,
 } from '../../../../src/verify/members/recovery.js';
 import { releaseCommand, reviewCommand } from './commands.js';
-import { usageError } from '../../cli/outcome.js';
-import { replaceFile } from '../../cli/output/output.js';
+import { replaceFile } from '../../../shared/output/output.js';
 import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
-import { readGenesisFile } from '../../cli/trust.js';
-import { command, group, needed, optional, reason } from '../../cli/options.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { command, group, reason } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { needed, optional } from '../../../shared/options.js';
 
 /** Mode of the recovery file: together with the survivor's log key, it could publish a second history that verifies. */
 const PRIVATE = 0o600;

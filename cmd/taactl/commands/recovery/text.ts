@@ -1,24 +1,19 @@
 /** The findings about a recovery, for people and as JSON. */
 
-import { NS_PER_S, taiNs, type TaiNs } from '../../../../src/time/types.js';
-import { fingerprintOf } from '../../cli/answers.js';
-import { utc } from '../../cli/durations.js';
-import type { Json } from '../../cli/output/output.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
-import type { DeviceFindings, Findings } from './findings.js';
+import type { Json } from '../../../shared/output/output.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import {
+  type DeviceFindings,
+  type Findings,
+  second,
+  lostPeriod,
+  reasonToStopAgain,
+} from '../../../../src/procedures/recovery/findings.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { fingerprintOf } from '../../../../src/operator/answers.js';
 
 /** As `taactl key compromise` takes it. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
-
-const second = (time: TaiNs): string => utc(time).replace(/\.\d+/, '');
-
-/** Rounded outwards. */
-export const lostPeriod = ({ recovery }: Findings): string =>
-  `from ${second(recovery.lostFrom)} until ${second(taiNs(recovery.at + NS_PER_S - 1n))}`;
-
-/** Made of nothing that the device said: it is printed as part of a command. */
-export const reasonToStopAgain = ({ lostStop }: DeviceFindings): string =>
-  `lost stop order ${lostStop?.order ?? ''}, entered again after the recovery`;
 
 export function findingsJson({ recovery, people, devices, ...rest }: Findings): Json {
   return {

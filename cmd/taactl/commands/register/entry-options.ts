@@ -6,19 +6,14 @@ import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
 import { dayText, readDay } from '../../../../src/files/written-day.js';
 import { WrittenValueError } from '../../../../src/files/written-value.js';
 import type { Document } from '../../../../src/operator/documents.js';
-import { LAST_DAY, MAX_FILES, readers, type EntryFields } from '../../../../src/register/entry.js';
+import { LAST_DAY, readers, type EntryFields } from '../../../../src/register/entry.js';
 import { meansNone } from '../../../../src/register/entry-list.js';
-import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../../../src/register/texts.js';
 import { parseInstant } from '../../cli/durations.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { optional } from '../../cli/options.js';
-import {
-  required,
-  resolveFlags,
-  type Connected,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
+import { required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { entryNumber } from '../../../../src/operator/register/entries.js';
+import type { DocumentFile } from '../../../../src/operator/register/entry-documents.js';
+import { optional } from '../../../shared/options.js';
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
@@ -66,12 +61,6 @@ export function parseDay(name: string, text: string): number {
   }
 }
 
-/** @throws CliError usage */
-export function entryNumber(name: string, number: number): number {
-  if (Number.isSafeInteger(number) && number >= 1) return number;
-  throw usageError(`${name} is the number of an entry: taactl register list shows them`);
-}
-
 /** The fields that flags alone decide. @throws CliError usage */
 export function plainFields(flags: EntryFlags): Partial<EntryFields> {
   if (flags.title?.trim() === '') throw usageError('--title is empty; say what the entry is called');
@@ -90,18 +79,6 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
     ...instant('expected'),
     ...given('readers', flags.readers, (reader) => reader),
   };
-}
-
-// ---- documents -----------------------------------------------------------------------------------------------------
-
-/** Its contents are not kept: a list may name gigabytes. */
-export interface DocumentFile {
-  readonly name: string;
-  readonly hash: Uint8Array;
-  /** Unit: bytes. */
-  readonly size: number;
-  /** @throws NamedFileError, and CliError if it has changed since */
-  readonly readAgain: () => Document;
 }
 
 /** Makes documents of bytes, for this person. */
@@ -132,35 +109,4 @@ export function readDocument(path: string, make: (bytes: Uint8Array) => Document
     );
   };
   return { name: basename(path), hash, size, readAgain };
-}
-
-/** A Mac writes ガ as two characters, and then nobody finds it. Normalising the whole would also change the old kanji of names. */
-const composed = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
-
-/**
- * Apply cannot look into texts, and nodes take those that are too long for missing: title and all.
- * @throws CliError usage
- */
-export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
-  const [title, people, note] = [composed(texts.title), composed(texts.people), composed(texts.note)];
-  const files = texts.files.map(composed);
-  const lengths = [
-    ['the title has', title.length, 'characters', MAX_TITLE],
-    ['the note has', note.length, 'characters', MAX_NOTE],
-    ['the name of the person responsible has', people.length, 'characters', MAX_NOTE],
-    ['the entry would have', files.length, 'documents', MAX_FILES],
-  ] as const;
-  for (const [what, length, unit, most] of lengths)
-    if (length > most) throw usageError(`${what} ${length} ${unit}, and at most ${most} are possible`);
-  return make(encodeTexts({ title, people, note, files }));
-}
-
-export async function sendAll(
-  connected: Connected,
-  documents: readonly (Document | DocumentFile)[],
-): Promise<void> {
-  if (connected.connection.isReadOnly) return;
-  const { sendDocument } = await import('../../../../src/operator/documents.js');
-  for (const document of documents)
-    await sendDocument(connected.connection, 'readAgain' in document ? document.readAgain() : document);
 }

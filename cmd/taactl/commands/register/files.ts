@@ -7,8 +7,8 @@ import {
   MOST_KINDS_A_FILE,
 } from '../../../../src/register/doubtful-files.js';
 import type { EntryKind } from '../../../../src/register/kinds.js';
-import type { DocumentFile } from './entry-options.js';
 import type { Session } from '../../cli/settings.js';
+import type { DocumentFile } from '../../../../src/operator/register/entry-documents.js';
 
 export function warnOfFiles(
   session: Session,

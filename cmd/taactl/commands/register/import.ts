@@ -11,22 +11,27 @@ import type { Document } from '../../../../src/operator/documents.js';
 import type { Entry, EntryFields } from '../../../../src/register/entry.js';
 import { columnNames, entryOf, meansNone, type ListedEntry } from '../../../../src/register/entry-list.js';
 import { MAX_STATEMENT } from '../../../../src/verify/orders.js';
-import { responsibleAs, sitesAs, subscribersAs, surroundingOf, type Surrounding } from './entry-names.js';
 import {
-  documentMaker,
-  parseDay,
-  readDocument,
+  responsibleAs,
+  sitesAs,
+  subscribersAs,
+  surroundingOf,
+  type Surrounding,
+} from '../../../../src/operator/register/entry-names.js';
+import { documentMaker, parseDay, readDocument } from './entry-options.js';
+import { submitOrder } from '../../order/submit.js';
+import { entriesIn } from '../../../../src/operator/register/entries.js';
+import { warnOfFiles } from './files.js';
+import { faultAt, rowsIn, type Row } from '../../../../src/operator/register/list-file.js';
+import { numbersIn } from '../../../../src/operator/register/steps.js';
+import { command, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import {
   sendAll,
   textsDocument,
   type DocumentFile,
-} from './entry-options.js';
-import { submitOrder } from '../../order/submit.js';
-import { entriesIn } from './entries.js';
-import { warnOfFiles } from './files.js';
-import { faultAt, rowsIn, type Row } from './list-file.js';
-import { numbersIn } from './steps.js';
-import { command, flag, needed, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../cli/outcome.js';
+} from '../../../../src/operator/register/entry-documents.js';
+import { flag, needed } from '../../../shared/options.js';
 
 /** What an order has beside its fields, at most: the id of the cluster, for example. Bytes. */
 const ENVELOPE = 384;

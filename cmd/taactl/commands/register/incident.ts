@@ -1,32 +1,28 @@
 /** `taactl register incident`: what the log knows of an incident. Its timeline, and the certificates that it puts in doubt. */
 
 import type { RecordType } from '../../../../src/authority/records.js';
-import { equalBytes } from '../../../../src/base/bytes.js';
-import type { CborMap } from '../../../../src/base/cbor.js';
-import { sha256 } from '../../../../src/base/crypto.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
 import type { Connection } from '../../../../src/operator/connection.js';
-import { EVERYBODY } from '../../../../src/register/entry.js';
-import {
-  incidentCauseNames,
-  incidentCauses,
-  type IncidentCause,
-} from '../../../../src/register/incidents.js';
-import { NS_PER_S, taiNs } from '../../../../src/time/types.js';
+import { incidentCauses } from '../../../../src/register/incidents.js';
+import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { integerOf } from '../../../../src/verify/log/audit-records.js';
-import { concernsDevice, type Doubt } from '../../../../src/verify/doubts/doubt.js';
+import { concernsDevice } from '../../../../src/verify/doubts/doubt.js';
 import { foundTable, recordJson, seen, tellOfReading } from '../audit/index.js';
-import { certificatesTable, doubtJson, doubtSentence, readDoubts } from '../doubt/text.js';
+import { certificatesTable, doubtJson, readDoubts } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../cli/outcome.js';
-import { recordAt } from '../../order/proposal.js';
-import { entryNumbered, type KnownEntry } from './entries.js';
+import { entryNumbered, type KnownEntry } from '../../../../src/operator/register/entries.js';
 import { print, withConnection, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../cli/output/table.js';
-
-/** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
-const BEFORE = 600n * NS_PER_S;
+import { renderFields } from '../../../shared/output/table.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
+import {
+  BEFORE,
+  causeOf,
+  earlier,
+  doubtsOf,
+  devicesOf,
+  periodOf,
+} from '../../../../src/procedures/incident.js';
 /** Of each type. A flood is told as one, and `taactl audit tail` has the rest. */
 const MOST = 100;
 
@@ -61,66 +57,6 @@ const eventful: readonly RecordType[] = [
   ...(['keyCompromised', 'keyDestroyed', 'issuerRenewed', 'credential', 'units', 'person'] as const),
   ...(['clusterPolicy', 'devicePolicy'] as const),
 ];
-
-interface Cause {
-  readonly name: IncidentCause;
-  readonly leaf: number;
-  readonly record: CborMap;
-  readonly time: bigint;
-}
-
-/** Null for an incident that a person opened. */
-async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<Cause | null> {
-  const opening = await recordAt(connection, opened);
-  const name = incidentCauseNames.find((known) => known === opening.get('cause'));
-  const leaf = opening.get('because');
-  if (name === undefined || typeof leaf !== 'number') return null;
-  const record = await recordAt(connection, leaf);
-  return { name, leaf, record, time: integerOf(record.get('time')) ?? 0n };
-}
-
-const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-
-/** An entry of the register causes no doubt. These are the doubts of the record that began it, or else those that fall into its time. */
-function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
-  const spki = cause?.record.get('spki');
-  if (spki instanceof Uint8Array)
-    return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
-  if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
-  const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
-  const during = all.filter(
-    ({ since, until }) =>
-      until >= began - (cause === null ? 0n : BEFORE) &&
-      (entry.closed === null || (since ?? 0n) <= entry.closed),
-  );
-  if (cause === null) return during;
-  const node = cause.name === 'clockOutOfTolerance' ? cause.record.get('node') : null;
-  return during.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
-}
-
-/** The devices of the subscribers that a person named in the entry; null for all. */
-async function devicesOf(
-  connection: Connection,
-  { subscribers }: KnownEntry,
-  cause: Cause | null,
-): Promise<readonly string[] | null> {
-  if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
-  return clients.filter(({ subscriber }) => subscribers.includes(subscriber)).map(({ device }) => device);
-}
-
-/** The period that covers all these doubts, or that of the entry if there is none. */
-function periodOf(
-  doubts: readonly Doubt[],
-  entry: KnownEntry,
-): { readonly since: bigint | null; readonly until: bigint | null } {
-  if (doubts.length === 0) return { since: entry.since, until: entry.closed };
-  const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(earlier);
-  return {
-    since: since === 0n ? null : since,
-    until: doubts.map(({ until }) => until).reduce((a, b) => (a > b ? a : b)),
-  };
-}
 
 async function timelineOf(connection: Connection, entry: KnownEntry, from: bigint, session: Session) {
   const { LogReader } = await import('../../../../src/operator/log-reader.js');

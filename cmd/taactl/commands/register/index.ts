@@ -11,21 +11,16 @@ import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../../.
 import { kindNamed, NOT_BY_HAND } from '../../../../src/register/entry-list.js';
 import { lacksOf, lastDay, standingOf } from '../../../../src/register/standing.js';
 import { taiNs } from '../../../../src/time/types.js';
-import { utc } from '../../cli/durations.js';
-import { responsibleAs, sitesAs, subscribersAs, surroundingOf } from './entry-names.js';
 import {
-  documentMaker,
-  entryOptions,
-  plainFields,
-  readDocument,
-  sendAll,
-  textsDocument,
-  type EntryFlags,
-} from './entry-options.js';
+  responsibleAs,
+  sitesAs,
+  subscribersAs,
+  surroundingOf,
+} from '../../../../src/operator/register/entry-names.js';
+import { documentMaker, entryOptions, plainFields, readDocument, type EntryFlags } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from '../../order/submit.js';
-import { command, flag, group, needed, optional, reason, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../cli/outcome.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
 import {
   drillDaysAt,
   entriesOf,
@@ -34,12 +29,17 @@ import {
   today,
   withTexts,
   type KnownEntry,
-} from './entries.js';
+} from '../../../../src/operator/register/entries.js';
 import { warnOfFiles } from './files.js';
 import { importCommand } from './import.js';
-import { numbersIn } from './steps.js';
-import { print, withConnection, type Connected, type Session } from '../../cli/settings.js';
-import { renderFields, renderTable } from '../../cli/output/table.js';
+import { numbersIn } from '../../../../src/operator/register/steps.js';
+import { print, withConnection, type Session } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { sendAll, textsDocument } from '../../../../src/operator/register/entry-documents.js';
+import { flag, needed, optional } from '../../../shared/options.js';
 
 const number = {
   type: 'number',
@@ -192,7 +192,7 @@ const show = command(
       const { withFiling } = await import('../compliance/source.js');
       const listed = await entryNumbered(connected, flags.number);
       const [entry = listed] = await withFiling(connected.connection, [listed]);
-      const { stepsOf } = await import('./steps.js');
+      const { stepsOf } = await import('../../../../src/operator/register/steps.js');
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await drillDaysAt(connected);
       const document = documentOf(entry, drillDays);

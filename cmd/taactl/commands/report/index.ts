@@ -6,25 +6,40 @@ import { decodeReport } from '../../../../src/report/core/format.js';
 import { formatMonth, parseMonth, type Month } from '../../../../src/time/month.js';
 import type { VerifiedReport } from '../../../../src/verify/report-receipt.js';
 import { languages } from '../../../../src/authority/subscribers/details.js';
-import { command, group, needed, optional, withDryRun } from '../../cli/options.js';
+import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { CliError, exitCodes, usageError } from '../../cli/outcome.js';
-import { ownReport, ownReports, requireSigned, trustedGenesis, type WantedReport } from './own-reports.js';
-import { derivedAgain, differs, fileNameOf, fromLog, fromNode, recordWanted } from './get.js';
-import { reportsIn, withReports } from './log.js';
+import {
+  derivedAgain,
+  differs,
+  fileNameOf,
+  fromLog,
+  fromNode,
+  recordWanted,
+} from '../../../../src/auditor/reports/get.js';
 import {
   asksAsSubscriber,
   print,
   printFields,
   required,
   resolveFlags,
-  wholeNumber,
   withConnection,
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
-import { renderTable } from '../../cli/output/table.js';
-import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { reportsIn, type Reports, reportsAt, reportsOf } from '../../../../src/auditor/reports/log.js';
+import {
+  ownReport,
+  ownReports,
+  requireSigned,
+  type WantedReport,
+} from '../../../../src/auditor/reports/own-reports.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { verifyGenesis } from '../../../../src/verify/genesis.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { needed, optional } from '../../../shared/options.js';
 
 const subscriber = needed('opaque id of the subscriber, as its devices are registered with it');
 const month = needed('month in UTC, e.g. 2026-11');
@@ -297,3 +312,25 @@ export const reportCommands = group(
   'list, get, verify, note, correct',
   [list, get, verify, note, correct],
 );
+
+export async function withReports<T>(
+  flags: GlobalFlags & { readonly dataDir?: string | undefined },
+  session: Session,
+  work: (log: Reports) => Promise<T>,
+): Promise<T> {
+  if (flags.dataDir !== undefined) {
+    const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+    return withDirectoryLog(flags.dataDir, async (log) => work(await reportsOf(log)));
+  }
+  return withConnection(flags, session, async ({ connection }) => work(await reportsAt(connection)));
+}
+
+export async function trustedGenesis({ connection }: Connected, flags: GlobalFlags, session: Session) {
+  const given = resolveFlags(flags, session).genesis;
+  if (given !== undefined) return readGenesisFile(given).genesis;
+  session.stderr.write(
+    "taactl: the receipt is verified by the node's own genesis; give yours with --genesis\n",
+  );
+  const { value } = await connection.call('GetGenesis', {});
+  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis;
+}

@@ -4,14 +4,17 @@ import type { Argv } from 'yargs';
 import type { ServiceScope } from '../../../../src/authority/subscribers/interruptions.js';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
-import { deviceNamed } from '../../cli/device-lookup.js';
-import { parseInstant, utc } from '../../cli/durations.js';
-import { command, flag, group, optional, reason, withDryRun } from '../../cli/options.js';
+import { deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { parseInstant } from '../../cli/durations.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { usageError } from '../../cli/outcome.js';
 import { pageCommand } from './page.js';
-import { print, wholeNumber, withConnection, type Connected } from '../../cli/settings.js';
-import { renderTable } from '../../cli/output/table.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { renderTable } from '../../../shared/output/table.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
+import { utc } from '../../../../src/operator/time-text.js';
+import { flag, optional } from '../../../shared/options.js';
 
 const withScope = <T>(cli: Argv<T>) =>
   cli

@@ -7,11 +7,12 @@ import { fileKinds } from '../../../../src/files/named-file.js';
 import type { Connection } from '../../../../src/operator/connection.js';
 import { NS_PER_S } from '../../../../src/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
-import { command, needed, optional } from '../../cli/options.js';
-import { usageError } from '../../cli/outcome.js';
-import { publicStatusOf, type Heard } from './public-status.js';
+import { command } from '../../cli/options.js';
+import { publicStatusOf, type Heard } from '../../../../src/operator/public-status.js';
 import { printFields, required, resolveFlags, withConnection } from '../../cli/settings.js';
-import { readFileOf, readGenesisFile } from '../../cli/trust.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { needed, optional } from '../../../shared/options.js';
 
 const LEAST_FRESH_SECONDS = 60;
 

@@ -1,0 +1,133 @@
+/** A script that completes the commands and options of a program. It holds all of them, so no Tab waits for the program to start. */
+
+export const shells = ['bash', 'zsh'] as const;
+export type Shell = (typeof shells)[number];
+
+const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+
+const spellings = ({ name, alias }: OptionDescription): readonly string[] =>
+  alias === null ? [`--${name}`] : [`--${name}`, `-${alias}`];
+
+/** How a shell is told one word to offer. */
+const offers: Readonly<Record<Shell, (word: string, describe: string) => string>> = {
+  bash: (word) => quoted(word),
+  zsh: (word, describe) => quoted(describe === '' ? word : `${word}:${describe.split('\n')[0] ?? ''}`),
+};
+
+/** A function, the same in both shells, that adds what a command knows to the variables of its caller. */
+function knowledge(name: string, program: CommandDescription, shell: Shell): string {
+  const offer = offers[shell];
+  const cases = everyCommand(program).map(({ words, commands, positionals, options }) => {
+    const next = [
+      ...commands.map((inner) => offer(inner.words.at(-1) ?? '', inner.describe)),
+      ...(positionals[0]?.choices ?? []).map((choice) => offer(choice, '')),
+    ];
+    const withValue = options.filter(({ takesValue }) => takesValue);
+    const choices = withValue
+      .filter((option) => option.choices.length > 0)
+      .map(
+        (option) =>
+          `      case $previous in ${spellings(option).join('|')}) choices=(${option.choices.map(quoted).join(' ')}) ;; esac\n`,
+      );
+    return `    ${quoted(['', ...words].join(' '))})
+      next=(${next.join(' ')})
+      flags+=(${options.map((option) => offer(`--${option.name}`, option.describe)).join(' ')})
+      valued+=${quoted(`${withValue.flatMap(spellings).join(' ')} `)}
+${choices.join('')}      ;;
+`;
+  });
+  return `_${name}_knows() {\n  case $1 in\n${cases.join('')}    *) return 1 ;;\n  esac\n}\n`;
+}
+
+/** Follows the words before the cursor, which are its arguments, down the tree. */
+const walk = (name: string, synonyms: Readonly<Record<string, string>>): string => `_${name}_walk() {
+  local word command= before=
+  _${name}_knows ''
+  for word in "$@"; do
+    if [[ $word != -* && $valued != *" $before "* ]]; then
+      case $word in
+${Object.entries(synonyms)
+  .map(([synonym, word]) => `        ${synonym}) word=${word} ;;\n`)
+  .join('')}      esac
+      if _${name}_knows "$command $word"; then command+=" $word"; else next=(); fi
+    fi
+    before=$word
+  done
+}
+`;
+
+/** Where nothing is offered, both fall back on the names of files. */
+const entries: Readonly<Record<Shell, (name: string) => string>> = {
+  bash: (name) => `_${name}() {
+  local word current=\${COMP_WORDS[COMP_CWORD]} previous= valued=' ' typed=() next=() flags=() choices=() offered=()
+  # bash makes a word of each = and :, as in --output=json and tokyo=192.0.2.1:7403.
+  for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+    if [[ $word != [=:] && ( $previous != [=:] || \${typed[*]: -1} == -* ) ]]; then typed+=("$word"); fi
+    previous=$word
+  done
+  previous=\${typed[*]: -1}
+  [[ $current == = ]] && current=
+  _${name}_walk "\${typed[@]}"
+  if [[ $valued == *" $previous "* ]]; then offered=("\${choices[@]}")
+  elif [[ $current == -* ]]; then offered=("\${flags[@]}")
+  else offered=("\${next[@]}"); fi
+  COMPREPLY=()
+  for word in "\${offered[@]}"; do [[ $word == "$current"* ]] && COMPREPLY+=("$word"); done
+  return 0
+}
+complete -o default -F _${name} ${name}
+`,
+  zsh: (name) => `_${name}() {
+  local previous=\${words[CURRENT-1]} valued=' '
+  local -a next flags choices offered
+  if compset -P 1 '--*='; then previous=\${IPREFIX%=}; fi
+  _${name}_walk "\${(@)words[2,CURRENT-1]}"
+  if [[ $valued == *" $previous "* ]]; then offered=("\${choices[@]}")
+  elif [[ $PREFIX == -* ]]; then offered=("\${flags[@]}")
+  else offered=("\${next[@]}"); fi
+  if (( $#offered )); then _describe ${name} offered; else _files; fi
+}
+if [[ \${funcstack[1]} == _${name} ]]; then _${name} "$@"; else compdef _${name} ${name}; fi
+`,
+};
+
+/** @param synonyms words that are understood and not offered */
+export function completionScript(
+  name: string,
+  program: CommandDescription,
+  shell: Shell,
+  synonyms: Readonly<Record<string, string>> = {},
+): string {
+  const head = shell === 'zsh' ? `#compdef ${name}\n` : '';
+  return [`${head}${knowledge(name, program, shell)}`, walk(name, synonyms), entries[shell](name)].join('\n');
+}
+
+export interface OptionDescription {
+  /** Without dashes. */
+  readonly name: string;
+  readonly alias: string | null;
+  readonly describe: string;
+  readonly takesValue: boolean;
+  readonly isRequired: boolean;
+  /** Empty: any value. */
+  readonly choices: readonly string[];
+  readonly default: string | null;
+}
+
+export interface CommandDescription {
+  /** Behind `taactl`; none for the program itself. */
+  readonly words: readonly string[];
+  /** What follows the words, e.g. `<device> [certificates..]`. */
+  readonly synopsis: string;
+  readonly describe: string;
+  readonly positionals: readonly OptionDescription[];
+  /** Its own: those of the program hold for every command. */
+  readonly options: readonly OptionDescription[];
+  readonly commands: readonly CommandDescription[];
+}
+
+/** The command and all below it, each before its own. */
+export const everyCommand = (command: CommandDescription): readonly CommandDescription[] => [
+  command,
+  ...command.commands.flatMap(everyCommand),
+];

@@ -1,0 +1,89 @@
+/** The terminal of a console: it shows what a page wants signed, and asks. */
+
+import { randomInt } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { Refusal } from '../../src/console/route.js';
+import type { Question, Terminal } from '../../src/console/signing.js';
+import { fileFields, statementFields } from '../../src/operator/orders/text.js';
+import type { Sink } from './output/output.js';
+import { renderFields } from './output/table.js';
+
+/** Well within the time for which a statement is valid. */
+const PATIENCE_MS = 180_000;
+
+export interface ConsoleTerminal extends Terminal {
+  /** A question is on the screen. */
+  readonly isAsking: boolean;
+  close(): void;
+}
+
+/** Tables drop controls of direction; whoever signs a text should see that it has them. */
+const withoutMarks = (text: string): string =>
+  text.replace(
+    /\p{Bidi_Control}/gu,
+    (mark) => `<U+${mark.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`,
+  );
+
+async function textOf({ person, statement, order, details, notes = [] }: Question): Promise<string> {
+  const attached = details === undefined ? [] : await fileFields(order, details.bytes);
+  const signed = renderFields(
+    [...statementFields(statement), ...attached].map(([name, value]) => [name, withoutMarks(value)]),
+  );
+  const beside = notes.length === 0 ? '' : `\n${renderFields(notes)}`;
+  return `\nThe console asks you to sign this as ${person}:\n\n${signed}${beside}\n`;
+}
+
+export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleTerminal {
+  const lines = createInterface({ input, terminal: false });
+  let isEnded = false;
+  /** Null while nothing is asked: what is typed then answers nothing. */
+  let onLine: ((line: string | null) => void) | null = null;
+  lines.on('line', (line) => onLine?.(line));
+  lines.on('close', () => {
+    isEnded = true;
+    onLine?.(null);
+  });
+
+  /** Null: nobody answered. */
+  const answer = (withdrawn: AbortSignal): Promise<string | null> =>
+    new Promise((resolve) => {
+      const giveUp = (): void => onLine?.(null);
+      const timer = setTimeout(giveUp, PATIENCE_MS);
+      withdrawn.addEventListener('abort', giveUp);
+      onLine = (line) => {
+        onLine = null;
+        clearTimeout(timer);
+        withdrawn.removeEventListener('abort', giveUp);
+        resolve(line);
+      };
+    });
+
+  return {
+    get isAsking() {
+      return onLine !== null;
+    },
+    close: () => lines.close(),
+    async confirm(question, withdrawn) {
+      const text = await textOf(question);
+      if (isEnded)
+        throw new Refusal(
+          'NO_TERMINAL',
+          'the console has no terminal to ask in; start it in one, or use taactl',
+        );
+      if (onLine !== null)
+        throw new Refusal('TERMINAL_BUSY', 'another order waits in the terminal; answer that one first');
+      withdrawn.throwIfAborted();
+      // A "yes" that was meant for one order would do for another that takes its place at the last moment.
+      const number = String(randomInt(1_000, 10_000));
+      const answered = answer(withdrawn);
+      output.write(`${text}To sign it, type ${number} and Enter; anything else refuses: `);
+      const line = await answered;
+      const agrees = line?.normalize('NFKC').trim() === number;
+      output.write(
+        agrees ? 'Signed; the page shows the result.\n' : `${line === null ? '\n' : ''}Not signed.\n`,
+      );
+      if (!agrees)
+        throw new Refusal('NOT_CONFIRMED', 'the order was not confirmed in the terminal; nothing was signed');
+    },
+  };
+}

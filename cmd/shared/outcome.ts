@@ -1,0 +1,70 @@
+/**
+ * How a command ends: its exit code, and the message for a caught error. Scripts branch on these
+ * codes, so their meaning never changes.
+ */
+
+import { operatorMessage } from '../../src/host/process/failure.js';
+import { RpcError } from '../../src/wire/rpc-error.js';
+import type { ErrorReason } from '../../src/wire/reasons.js';
+import { exitCodes, type ExitCode, CliError } from '../../src/operator/errors.js';
+
+const unreachable: readonly ErrorReason[] = [
+  'UNREACHABLE',
+  'DEADLINE_EXCEEDED',
+  'NOT_LEADER',
+  'NO_QUORUM',
+  'SHUTTING_DOWN',
+];
+const PERMISSION_DENIED = 7;
+const UNAUTHENTICATED = 16;
+/** Refusals of the state machine because of the signer. */
+const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
+/** Error codes that are about a file named by the operator. */
+const aboutFiles = [
+  'ENOENT',
+  'EACCES',
+  'EISDIR',
+  'ELOOP',
+  'FILE_TOO_LARGE',
+  'DIRECTORY_NOT_FOUND',
+  'DIRECTORY_UNUSABLE',
+  'ENOTDIR',
+  'CERTIFICATE_MALFORMED',
+  'IDENTITY_MALFORMED',
+  'KEY_FILE_MISSING',
+  'KEY_FILE_MODE',
+  'KEY_FILE_SIZE',
+  'KEY_NAME',
+  'KEY_UNREADABLE',
+  'KEY_NOT_ENCRYPTED',
+  'KEY_WEAKLY_PROTECTED',
+  'PASSPHRASE_WRONG',
+  'PASSPHRASE_EMPTY',
+  'GENESIS_MALFORMED',
+  'GENESIS_INPUT',
+  'RECOVERY_INPUT',
+  'POLICY_MALFORMED',
+  'LEAP_TABLE_INVALID',
+  'TIME_TRANSFER_INVALID',
+];
+
+export function exitCodeOf(error: unknown): ExitCode {
+  if (error instanceof CliError) return error.exitCode;
+  if (error instanceof RpcError) {
+    if (unreachable.includes(error.reason)) return exitCodes.notReachable;
+    const denied = error.status === PERMISSION_DENIED || error.status === UNAUTHENTICATED;
+    if (denied || (error.reason === 'COMMAND_REFUSED' && deniedByState.test(error.detail))) {
+      return exitCodes.denied;
+    }
+    return exitCodes.failed;
+  }
+  const code = (error as { readonly code?: unknown } | null)?.code;
+  if (code === 'PROOF_INVALID') return exitCodes.verificationFailed;
+  return typeof code === 'string' && aboutFiles.includes(code) ? exitCodes.usage : exitCodes.failed;
+}
+
+/** For a typing mistake the code would add nothing. */
+export const messageOf = (error: unknown): string =>
+  error instanceof CliError && error.code === 'USAGE'
+    ? (error.message.split('\n')[0] ?? '')
+    : operatorMessage(error);

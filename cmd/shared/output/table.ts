@@ -1,0 +1,112 @@
+/** Tables for terminals: columns padded to equal width, two spaces between them. */
+
+import { safeText as printable } from '../../../src/base/safe-text.js';
+import type { Json } from './output.js';
+import { beginningOf, fitted, GAP, leastWidth, linesOf } from './table-fit.js';
+import { widthOf } from './text-width.js';
+
+export { printable, widthOf };
+
+export interface Column<Row> {
+  readonly title: string;
+  readonly value: (row: Row) => string;
+  /** Numbers stand to the right. */
+  readonly right?: boolean;
+  /** In the place of the value where the table is too wide. */
+  readonly short?: (row: Row) => string;
+  /** It is left out first where the table is too wide. */
+  readonly detail?: boolean;
+  /** Its end is left out there, so that a row stays one line. */
+  readonly cut?: boolean;
+}
+
+/** Of the tables that are being rendered. */
+let limit = Infinity;
+
+/** Every table that `render` makes has at most so many columns: whoever describes a table need not know where it goes. */
+export function withinColumns(columns: number, render: () => string): string {
+  const before = limit;
+  limit = columns;
+  try {
+    return render();
+  } finally {
+    limit = before;
+  }
+}
+
+export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string {
+  const fill = (column: Column<Row>, value = column.value) => ({
+    ...column,
+    cells: [column.title.toUpperCase(), ...rows.map((row) => printable(value(row)))],
+  });
+  const whole = columns.map((column) => fill(column));
+  const fits = whole.reduce((sum, { cells }) => sum + widest(cells) + GAP, -GAP) <= limit;
+  const filled = whole.map((column) =>
+    fits || column.short === undefined ? column : fill(column, column.short),
+  );
+  const widths = fitted(
+    filled.map(({ cells, detail }) => ({
+      width: widest(cells),
+      least: leastWidth(cells),
+      isDetail: detail === true,
+    })),
+    limit,
+  );
+  const shown = filled.flatMap((column, i) => (widths[i] == null ? [] : [{ ...column, width: widths[i] }]));
+  const lines = Array.from({ length: rows.length + 1 }, (_, row) => linesOfRow(shown, row)).flat();
+  const missing = [
+    ...filled.filter((_, i) => widths[i] === null).map(({ title }) => title),
+    ...shown.filter(({ cut, cells, width }) => cut && widest(cells) > width).map(() => 'whole lines'),
+  ];
+  const hint =
+    missing.length === 0 || rows.length === 0 ? [] : linesOf(`(-o wide: ${missing.join(', ')})`, limit);
+  return [...lines, ...hint].map((line) => `${line}\n`).join('');
+}
+
+type Shown = Pick<Column<never>, 'right' | 'cut'> & {
+  readonly cells: readonly string[];
+  readonly width: number;
+};
+
+function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
+  const parts = columns.map(({ cells, width, cut }) => {
+    const cell = cells[row] ?? '';
+    if (widthOf(cell) <= width) return [cell];
+    return cut === true ? [`${beginningOf(cell, width - 1)}…`] : linesOf(cell, width);
+  });
+  return Array.from({ length: Math.max(...parts.map(({ length }) => length)) }, (_, line) =>
+    columns
+      .map(({ width, right }, i) => pad(parts[i]?.[line] ?? '', width, right === true))
+      .join(' '.repeat(GAP))
+      .trimEnd(),
+  );
+}
+
+/** Name and value, one a line. */
+export function renderFields(fields: readonly (readonly [name: string, value: string])[]): string {
+  const lines = fields.map(([name, value]) => [printable(name), printable(value)] as const);
+  const width = widest(lines.map(([name]) => name));
+  return lines.map(([name, value]) => `${pad(name, width, false)}  ${value}`.trimEnd() + '\n').join('');
+}
+
+/** Not by spreading into Math.max: the history of some months has more rows than a call takes arguments. */
+const widest = (texts: readonly string[]): number =>
+  texts.reduce((most, text) => Math.max(most, widthOf(text)), 0);
+
+/** Nested fields by path. */
+export function fieldsOf(value: Json, path: string): readonly (readonly [string, string])[] {
+  if (Array.isArray(value)) {
+    return value.flatMap((item: Json, i) => fieldsOf(item, `${path}[${i}]`));
+  }
+  if (typeof value === 'object' && value !== null) {
+    return Object.entries(value).flatMap(([key, item]) =>
+      fieldsOf(item, path === '' ? key : `${path}.${key}`),
+    );
+  }
+  return [[path, String(value)]];
+}
+
+function pad(text: string, width: number, right: boolean): string {
+  const space = ' '.repeat(Math.max(0, width - widthOf(text)));
+  return right ? space + text : text + space;
+}

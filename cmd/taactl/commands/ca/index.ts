@@ -1,0 +1,359 @@
+/** `taactl ca …`: the certificate authority and the birth of a cluster. Runs offline, best on a machine without a network. */
+
+import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { isClusterId, isIdentityName, roles } from '../../../../src/verify/identity.js';
+import {
+  isNodeName,
+  MAX_VOTERS,
+  membershipOfGenesis,
+  survival,
+} from '../../../../src/verify/members/membership.js';
+import { parseCertificate } from '../../../../src/base/x509.js';
+import { endsInNumber } from '../../../../src/wire/host-port.js';
+import { warnWithoutSpare } from '../../order/approvers.js';
+import type { Json } from '../../../shared/output/output.js';
+import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
+import { policyIn } from '../policy/index.js';
+import { print, printFields, required, resolveFlags, type Session } from '../../cli/settings.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { readFileOf } from '../../../../src/operator/trust.js';
+import { command, group } from '../../cli/options.js';
+import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
+import { flag, needed, optional } from '../../../shared/options.js';
+
+const inTheClear = flag('laboratory: keep keys in the clear');
+
+/** Only laboratories may keep keys in the clear. @throws CliError usage if there is no passphrase otherwise */
+async function protection(flag: string, file: string | undefined, lab: boolean): Promise<Uint8Array | null> {
+  if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
+  if (lab) return null;
+  if (file === undefined) {
+    throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may say --lab instead`);
+  }
+  const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+  return readPassphrase(file);
+}
+
+/** For a key that is about to be made. A weak passphrase is not refused, because scripts of earlier releases may use one. */
+async function newProtection(
+  { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
+  session: Session,
+): Promise<Uint8Array | null> {
+  const passphrase = await protection('--passphrase-file', passphraseFile, lab);
+  const { weaknessOf } = await import('../../../../src/pki/passphrase.js');
+  const weakness = passphrase === null ? null : weaknessOf(passphrase);
+  if (weakness !== null)
+    session.stderr.write(
+      `taactl: warning: the passphrase in ${passphraseFile} is weak: ${weakness}. Make the key again with a random one (head -c 32 /dev/urandom | base64)\n`,
+    );
+  return passphrase;
+}
+
+const init = command(
+  'init',
+  'make a root key and certificate',
+  (sub) =>
+    sub
+      .option('out', needed('new directory for ca.crt and ca.key'))
+      .option('name', needed('common name of the authority'))
+      .option('organization', optional('organization in the name'))
+      .option('years', { type: 'number', default: 10, describe: 'validity' })
+      .option('lab', inTheClear),
+  async (flags, session) => {
+    const passphrase = await newProtection(flags, session);
+    const { initAuthority } = await import('../../../../src/operator/issuing.js');
+    const made = initAuthority({
+      directory: flags.out,
+      commonName: flags.name,
+      organization: flags.organization ?? null,
+      years: wholeNumber('--years', flags.years, 1, 30),
+      passphrase,
+    });
+    printFields(session, flags, { ...made });
+  },
+);
+
+const issue = command(
+  'issue',
+  'issue keys and certificates for a node, a person or a TSA',
+  (sub) =>
+    sub
+      .option('authority', needed('directory of taactl ca init'))
+      .option('authority-passphrase-file', optional('passphrase of its key'))
+      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
+      .option('role', { choices: roles, demandOption: true, describe: 'what the holder is' })
+      .option('name', needed('name of the holder, unique in its role'))
+      .option('out', needed('directory for the files'))
+      .option('days', { type: 'number', default: 365, describe: 'validity' })
+      .option('public-key', optional('certify this key (PEM), made elsewhere; of a node, its TLS key'))
+      .option('site', optional('node only: its site'))
+      .option('kind', {
+        choices: ['full', 'witness', 'standby'] as const,
+        default: 'full' as const,
+        describe: 'node only; a standby is ordered in later',
+      })
+      .option('dns', {
+        type: 'string',
+        array: true,
+        describe: 'node only: DNS names in the TLS certificate',
+      })
+      .option('ip', {
+        type: 'string',
+        array: true,
+        describe: 'node only: addresses in the TLS certificate',
+      })
+      .option('lab', inTheClear),
+  async (flags, session) => {
+    const isMadeHere = flags.publicKey === undefined;
+    // With --public-key the TLS key of an existing node gets a new certificate; its other keys identify the member and never change.
+    const isNewNode = flags.role === 'node' && isMadeHere;
+    if (isNewNode && flags.site === undefined) throw usageError('--site is missing: a node has one');
+    if (isNewNode) requireNodeName(flags.name);
+    requireNames(flags.site, flags.dns ?? []);
+    requireOwnName(flags, flags.dns ?? []);
+    const caPassphrase = await protection(
+      '--authority-passphrase-file',
+      flags.authorityPassphraseFile,
+      flags.lab,
+    );
+    const passphrase = isMadeHere ? await newProtection(flags, session) : null;
+    const issuing = await import('../../../../src/operator/issuing.js');
+    const { formatIdentity } = await import('../../../../src/verify/identity.js');
+    const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
+    const uri = formatIdentity(identity);
+    const common = {
+      authority: issuing.openAuthorityDirectory(flags.authority, caPassphrase),
+      identity,
+      out: flags.out,
+      days: wholeNumber('--days', flags.days, 1, 3653),
+      passphrase,
+      dnsNames: flags.dns ?? [],
+      ipAddresses: flags.ip ?? [],
+    };
+    if (isNewNode) {
+      const files = issuing.issueNode({
+        ...common,
+        site: flags.site ?? '',
+        kind: flags.kind,
+      });
+      printFields(session, flags, { identity: uri, ...files });
+    } else {
+      const spki = flags.publicKey === undefined ? null : issuing.publicKeyIn(flags.publicKey);
+      printFields(session, flags, { identity: uri, ...issuing.issueHolder({ ...common, spki }) });
+    }
+  },
+);
+
+const importKey = command(
+  'import <file>',
+  'take over a key and its certificate that another program exported as PKCS#12 (.p12, .pfx)',
+  (sub) =>
+    sub
+      .positional('file', needed('the PKCS#12 file'))
+      .option(
+        'import-passphrase-file',
+        needed('passphrase of the PKCS#12 file; --passphrase-file is that of the new key file'),
+      )
+      .option('out', needed('directory for the two files'))
+      .option('lab', inTheClear),
+  async (flags, session) => {
+    const passphrase = await newProtection(flags, session);
+    const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+    const { importPkcs12 } = await import('../../../../src/operator/pkcs12-import.js');
+    const filePassphrase = readPassphrase(flags.importPassphraseFile);
+    printFields(session, flags, {
+      ...importPkcs12({
+        file: flags.file,
+        bytes: readFileOf('FILE', flags.file),
+        filePassphrase,
+        out: flags.out,
+        passphrase,
+      }),
+    });
+  },
+);
+
+/** @throws CliError usage */
+function requireNodeName(name: string): void {
+  if (isNodeName(name)) return;
+  throw usageError(
+    `--name: ${JSON.stringify(name)} cannot be the name of a node; use lower-case letters, digits and '-', up to 63`,
+  );
+}
+
+/** Sites follow the rules for node names. A name that is not a DNS name could never be dialled. @throws CliError usage */
+function requireNames(site: string | undefined, dnsNames: readonly string[]): void {
+  if (site !== undefined && !isIdentityName(site)) {
+    throw usageError(
+      `--site: ${JSON.stringify(site)} cannot be a name; it may hold lower-case letters, digits, '.', '_' and '-', up to 64`,
+    );
+  }
+  const address = dnsNames.find(endsInNumber);
+  if (address !== undefined)
+    throw usageError(`--dns: ${JSON.stringify(address)} is no name; an address is given with --ip`);
+  const wrong = dnsNames.find((name) => !isClusterId(name));
+  if (wrong !== undefined)
+    throw usageError(`--dns: ${JSON.stringify(wrong)} is not a DNS name in lower case`);
+}
+
+/** Clients without the SDK recognise a node by the DNS name that it has from its name and cluster. @throws CliError usage */
+function requireOwnName(
+  { name, cluster }: { readonly name: string; readonly cluster: string },
+  dnsNames: readonly string[],
+): void {
+  const other = dnsNames.find(
+    (dns) =>
+      dns !== `${name}.${cluster}` &&
+      dns.endsWith(`.${cluster}`) &&
+      isNodeName(dns.slice(0, -cluster.length - 1)),
+  );
+  if (other !== undefined)
+    throw usageError(
+      `--dns: clients would take ${name} for the node whose name is ${other}; use a name outside ${cluster}`,
+    );
+}
+
+const genesis = command(
+  'genesis',
+  'make the signed genesis from which a cluster is born; signed with --cert and --key of an admin',
+  (sub) =>
+    sub
+      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
+      .option('members', {
+        type: 'string',
+        array: true,
+        demandOption: true,
+        describe: 'member.yaml of each node',
+      })
+      .option('admin', {
+        type: 'string',
+        array: true,
+        describe: 'certificates of further people who may give orders',
+      })
+      .option('policy', optional('YAML with what differs from the default policy'))
+      .option('quorum', { type: 'number', describe: 'cosigners of a published checkpoint (majority)' })
+      .option('distinct-sites', {
+        type: 'number',
+        describe: 'sites that these come from (as many as the loss of any one leaves)',
+      })
+      .option('lab', flag('make it a laboratory, which can never be changed'))
+      .option('out', needed('file for the genesis')),
+  async (flags, session) => {
+    const resolved = resolveFlags(flags, session);
+    const certificate = required(resolved, 'cert', 'an admin signs the genesis');
+    const authority = required(resolved, 'ca', 'its root becomes the trust anchor');
+    const { readCredentials } = await import('../../../../src/operator/credentials.js');
+    const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+    const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
+    const { makeGenesis, subjectOf } = await import('../../../../src/operator/genesis-making.js');
+    refuseExisting([flags.out]);
+    const credentials = readCredentials({
+      ca: authority,
+      cert: certificate,
+      key: required(resolved, 'key', 'an admin signs the genesis'),
+      passphraseFile: resolved.passphraseFile ?? null,
+    });
+    if (!credentials.isKeyEncrypted && !flags.lab) {
+      throw usageError(
+        'the key of the admin is not encrypted; give --passphrase-file, or --lab for a laboratory',
+      );
+    }
+    const { file, made } = makeGenesis({
+      clusterId: clusterId(flags.cluster),
+      lab: flags.lab,
+      members: flags.members,
+      administrators: [certificate, ...(flags.admin ?? [])],
+      authority,
+      policy: flags.policy === undefined ? {} : await policyIn(flags.policy),
+      quorum: countOf('--quorum', flags.quorum),
+      distinctSites: countOf('--distinct-sites', flags.distinctSites),
+      signer: credentials.person,
+    });
+    const { audit, approvals } = policyOfGenesis(made.genesis.policy, flags.lab);
+    requireNoGaps('TSAs', audit);
+    warnWithoutSpare(session, peopleOfGenesis(made.genesis), approvals);
+    writeTogether([{ file: flags.out, contents: file }]);
+    const { trust, members, trustAnchors } = made.genesis;
+    const roots = trustAnchors.map((der) => ({
+      subject: subjectOf(der),
+      notAfter: posixLabel(parseCertificate(der).notAfter),
+    }));
+    const losses = survival(membershipOfGenesis(made.genesis));
+    const document: Json = {
+      genesis: flags.out,
+      cluster: made.genesis.clusterId,
+      hash: hexOf(made.hash),
+      laboratory: flags.lab,
+      members: members.map(({ id, site, kind }) => ({ node: id, site, kind })),
+      roots,
+      quorum: trust.quorum,
+      distinctSites: trust.distinctSites,
+      losses,
+    };
+    print(session, flags, document, () =>
+      renderFields([
+        ['genesis', flags.out],
+        ['cluster', made.genesis.clusterId],
+        ['hash', hexOf(made.hash)],
+        ['members', members.map(({ id, site }) => `${id} (${site})`).join(', ')],
+        ...roots.map(({ subject, notAfter }) => ['root', `${subject}, until ${notAfter}`] as const),
+        ['published by', `${trust.quorum} cosigners at ${trust.distinctSites} sites`],
+        ['losses', losses],
+        ['laboratory', flags.lab ? 'yes, for ever' : 'no'],
+      ]),
+    );
+  },
+);
+
+/** A number of cosigners or sites; null: derived from the members. @throws CliError usage */
+const countOf = (name: string, given: number | undefined): number | null =>
+  given === undefined ? null : wholeNumber(name, given, 1, MAX_VOTERS);
+
+function clusterId(text: string): string {
+  if (isClusterId(text)) return text;
+  throw usageError(`--cluster: ${JSON.stringify(text)} is not a DNS-like name in lower case`);
+}
+
+const renewIssuing = command(
+  'renew-issuing [public-key]',
+  'certify the issuing key of a node anew, or a new one that is made here; taactl node renew-issuing puts it in force',
+  (sub) =>
+    sub
+      .positional('public-key', optional('the present key: openssl pkey -in keys/issuing.key -pubout'))
+      .option('authority', needed('directory of taactl ca init'))
+      .option('authority-passphrase-file', optional('passphrase of its key'))
+      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
+      .option('name', needed('name of the node'))
+      .option('out', needed('directory for the files'))
+      .option('days', { type: 'number', default: 365, describe: 'validity' })
+      .option('lab', inTheClear),
+  async (flags, session) => {
+    const issuing = await import('../../../../src/operator/issuing.js');
+    requireNodeName(flags.name);
+    const ofAuthority = '--authority-passphrase-file';
+    const authorityPassphrase = await protection(ofAuthority, flags.authorityPassphraseFile, flags.lab);
+    const { publicKey } = flags;
+    const passphrase = publicKey === undefined ? await newProtection(flags, session) : null;
+    const { key, ...files } = issuing.issueIssuer({
+      authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase),
+      identity: { clusterId: flags.cluster, role: 'node', name: flags.name },
+      out: flags.out,
+      days: wholeNumber('--days', flags.days, 1, 3653),
+      passphrase,
+      spki: publicKey === undefined ? null : issuing.publicKeyIn(publicKey),
+    });
+    printFields(session, flags, key === null ? files : { ...files, key, next: NEXT });
+  },
+);
+
+const NEXT =
+  'put the key into the key directory of the node as issuing.next.key, then order the certificate: taactl node renew-issuing';
+
+export const caCommands = group(
+  'ca',
+  'the certificate authority, and the birth of a cluster (offline)',
+  'init, issue, import, renew-issuing, genesis',
+  [init, issue, importKey, renewIssuing, genesis],
+);

@@ -1,0 +1,130 @@
+/** `taactl document …`: the files that the register names. They lie beside the log, which only knows their salted hashes. */
+
+import { hexOf } from '../../../../src/base/bytes.js';
+import { documentMaker, readDocument } from '../register/entry-options.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { renderTable } from '../../../shared/output/table.js';
+import type { StoredDocument__Output } from '../../../../src/wire/gen/taa/v1/StoredDocument.js';
+import type { Connected } from '../../../../src/operator/connection.js';
+import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { sendAll } from '../../../../src/operator/register/entry-documents.js';
+import { needed, optional } from '../../../shared/options.js';
+
+const hash = needed('hash of the document, or its beginning (taactl document list)');
+
+const add = command(
+  'add <file..>',
+  'send files of up to 20 MB to the nodes, for an entry that is to name them within two weeks',
+  (sub) => sub.positional('file', { type: 'string', array: true, demandOption: true, describe: 'the files' }),
+  async (flags, session) => {
+    const make = await documentMaker(flags, session);
+    const documents = flags.file.map((path) => readDocument(path, make));
+    await withConnection(flags, session, (connected) => sendAll(connected, documents));
+    const rows = documents.map((document) => ({
+      name: document.name,
+      bytes: document.size,
+      hash: hexOf(document.hash),
+    }));
+    print(session, flags, { documents: rows }, () =>
+      renderTable(
+        [
+          { title: 'name', value: ({ name }) => name },
+          { title: 'bytes', value: ({ bytes }) => String(bytes), right: true },
+          { title: 'hash', value: (row) => row.hash },
+        ],
+        rows,
+      ),
+    );
+  },
+);
+
+async function documentsOf({ connection }: Connected): Promise<readonly StoredDocument__Output[]> {
+  await connection.askNewest();
+  return (await connection.call('ListDocuments', {})).value.documents;
+}
+
+/**
+ * A whole hash may also be of one that only a waiting order names: whoever approves that reads it first.
+ * @throws CliError if none or several are meant
+ */
+async function documentMeant(
+  connected: Connected,
+  text: string,
+): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
+  const wanted = text.trim().toLowerCase();
+  if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH is at least 4 hexadecimal digits of it');
+  const found = (await documentsOf(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));
+  if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
+  if (found[0] !== undefined) return found[0];
+  if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
+  throw new CliError(exitCodes.failed, 'NOT_FOUND', `no record names a document ${text}, or it was erased`);
+}
+
+const list = command(
+  'list',
+  'all documents that records name',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const documents = (await documentsOf(connected)).map((each) => ({
+        hash: hexOf(each.hash),
+        name: each.name,
+        entry: each.entry === '0' ? null : Number(each.entry),
+        leaf: each.leafIndex,
+        here: each.here,
+      }));
+      print(session, flags, { documents }, () =>
+        renderTable(
+          [
+            { title: 'hash', value: (row) => row.hash.slice(0, 16) },
+            { title: 'name', value: (row) => row.name || (row.entry === null ? '-' : '(texts)') },
+            { title: 'entry', value: (row) => String(row.entry ?? '-'), right: true },
+            { title: 'record', value: (row) => `leaf ${row.leaf}` },
+            { title: 'here', value: (row) => (row.here ? 'yes' : 'on its way') },
+          ],
+          documents,
+        ),
+      );
+    }),
+);
+
+const get = command(
+  'get <hash>',
+  'fetch a document, and check that it is what the log names',
+  (sub) =>
+    sub.positional('hash', hash).option('out', optional('new file for it; else its name, in this directory')),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { fetchDocument } = await import('../../../../src/operator/documents.js');
+      const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+      const found = await documentMeant(connected, flags.hash);
+      const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
+      // Somebody else chose the name.
+      const safe = found.name.replace(/[\\/\p{Cc}]/gu, '_').replace(/^\.+/, '');
+      const file = flags.out ?? (safe === '' ? `${hexOf(found.hash).slice(0, 16)}.bin` : safe);
+      refuseExisting([file]);
+      writeTogether([{ file, contents }]);
+      print(session, flags, { file, bytes: contents.length }, () => `${file}  ${contents.length} bytes\n`);
+    }),
+);
+
+const erase = command(
+  'erase <hash>',
+  'erase a document, or the texts of an entry, at every node and for ever',
+  (sub) => withDryRun(sub).positional('hash', hash).option('reason', reason),
+  (flags, session) =>
+    submitOrder(flags, session, async (connected) => ({
+      command: 'eraseDocument',
+      document: new Uint8Array((await documentMeant(connected, flags.hash)).hash),
+      reason: flags.reason,
+    })),
+);
+
+export const documentCommands = group(
+  'document',
+  'the files that the register names',
+  'add, get, list, erase',
+  [add, get, list, erase],
+);

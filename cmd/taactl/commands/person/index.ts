@@ -1,0 +1,174 @@
+/**
+ * `taactl person …`: who may order what. Appointments are orders like any other: signed by the person at the keyboard, judged
+ * at apply on every node, on record for good.
+ */
+
+import type { Argv } from 'yargs';
+import {
+  personRoles,
+  type PersonOrder,
+  type PersonRole,
+} from '../../../../src/verify/members/person-orders.js';
+import type { Person__Output } from '../../../../src/wire/gen/taa/v1/Person.js';
+import { yesNo } from '../../cli/answers.js';
+import { toConfirm } from '../../order/approvers.js';
+import { submitOrder } from '../../order/submit.js';
+import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { group, reason, type Command, withDryRun } from '../../cli/options.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { fingerprintOf } from '../../../../src/operator/answers.js';
+import { needed, optional } from '../../../shared/options.js';
+
+export const personCommands = group(
+  'person',
+  'the people of the TAA and of its subscribers, their roles and keys',
+  'list, register, suspend, restore, rotate',
+  [
+    list,
+    register,
+    judge('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
+    judge('restore', 'restorePerson', 'give a suspended person the rights back'),
+    rotate,
+  ],
+);
+
+// ---- list ----------------------------------------------------------------------------------------------------------
+
+function list(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'list',
+    'everybody who is or was registered',
+    (sub) => sub,
+    (flags) =>
+      withConnection(flags, session, async ({ connection }) => {
+        await connection.askNewest();
+        const { value } = await connection.call('ListPeople', {});
+        const document = {
+          people: value.people.map((person) => ({
+            name: person.name,
+            role: person.role,
+            ...(person.subscriber === '' ? {} : { subscriber: person.subscriber }),
+            suspended: person.suspended,
+            unconfirmed: person.unconfirmed,
+            keySha256: fingerprintOf(person.spki),
+            formerKeys: person.formerKeys,
+          })),
+        };
+        print(session, flags, document, () =>
+          renderTable<Person__Output>(
+            [
+              { title: 'name', value: ({ name }) => name },
+              {
+                title: 'role',
+                value: ({ role, subscriber }) => (subscriber === '' ? role : `${role} ${subscriber}`),
+              },
+              {
+                title: 'suspended',
+                value: ({ suspended, unconfirmed }) => (unconfirmed ? 'unconfirmed' : yesNo(suspended)),
+              },
+              { title: 'key (SHA-256)', value: ({ spki }) => fingerprintOf(spki).slice(0, 16) },
+              { title: 'former keys', value: ({ formerKeys }) => String(formerKeys), right: true },
+            ],
+            value.people,
+          ),
+        );
+      }),
+  );
+}
+
+// ---- orders --------------------------------------------------------------------------------------------------------
+
+const personName = needed('name of the person');
+
+function register(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'register <certificate>',
+    'appoint a person: name, role and key are those of the certificate',
+    (sub) =>
+      withDryRun(sub)
+        .positional(
+          'certificate',
+          needed(
+            'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
+          ),
+        )
+        .option(
+          'subscriber',
+          optional('for the role subscriber: opaque id of the subscriber whose data they read'),
+        ),
+    async (flags) => {
+      const person = await personIn(flags.certificate);
+      await order(flags, session, registrationOf(person, flags.subscriber), person.name);
+    },
+  );
+}
+
+/** @throws CliError usage */
+function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: string | undefined): PersonOrder {
+  if (role !== 'subscriber') {
+    if (subscriber === undefined) return { command: 'registerPerson', name, role, spki };
+    throw usageError(
+      `--subscriber is for the role subscriber; as ${role}, ${name} would read the data of everybody`,
+    );
+  }
+  if (subscriber === undefined || subscriber === '')
+    throw usageError(
+      `--subscriber is missing: whose data may ${name} read? taactl subscriber list shows the ids`,
+    );
+  return { command: 'registerSubscriberPerson', name, subscriber, spki };
+}
+
+function judge(verb: string, command: 'suspendPerson' | 'restorePerson', says: string): Command {
+  return (cli, session) =>
+    cli.command(
+      `${verb} <name>`,
+      says,
+      (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
+      (flags) => order(flags, session, { command, name: flags.name, reason: flags.reason }, flags.name),
+    );
+}
+
+function rotate(cli: Argv<GlobalFlags>, session: Session): void {
+  cli.command(
+    'rotate <certificate>',
+    "replace a person's key: one's own or, if the old one is lost, by an administrator",
+    (sub) =>
+      withDryRun(sub)
+        .positional(
+          'certificate',
+          needed("PEM certificate over the person's new key, for the same name and role"),
+        )
+        .option('reason', reason),
+    async (flags) => {
+      const { name, spki } = await personIn(flags.certificate);
+      await order(flags, session, { command: 'rotatePerson', name, spki, reason: flags.reason }, name);
+    },
+  );
+}
+
+const order = (flags: GlobalFlags, session: Session, given: PersonOrder, name: string): Promise<void> =>
+  submitOrder(flags, session, given, null, async ({ connection, credentials }) => [
+    ['person', name],
+    ...(await toConfirm(connection, given, credentials.person.name)),
+  ]);
+
+interface CertifiedPerson {
+  readonly name: string;
+  readonly role: PersonRole | 'subscriber';
+  readonly spki: Uint8Array;
+}
+
+const rolesOfPeople = [...personRoles, 'subscriber'] as const;
+
+async function personIn(file: string): Promise<CertifiedPerson> {
+  const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+  const { certificate, identity } = readCertificateFile(file);
+  const role = rolesOfPeople.find((candidate) => candidate === identity.role);
+  if (role === undefined) {
+    throw usageError(
+      `${file} is of a ${identity.role}; a person's role is one of ${rolesOfPeople.join(', ')}`,
+    );
+  }
+  return { name: identity.name, role, spki: certificate.spki };
+}

@@ -1,0 +1,156 @@
+/** `taactl status`: the state of the cluster, as each node sees it. */
+
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { jsonOf } from '../../cli/answers.js';
+import type { Connection } from '../../../../src/operator/connection.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { exitCodes } from '../../../../src/operator/errors.js';
+import {
+  word,
+  type NodeAnswer,
+  statusOfAll,
+  type StatusAnswer,
+  bestView,
+  leads,
+} from '../../../../src/operator/answers.js';
+
+/** Why the leader's answer is missing, and what to do; null if this is its view, or nobody leads. */
+export function unseenLeader(
+  view: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): string | null {
+  const { leader } = view;
+  if (leads(view) || leader === '') return null;
+  const answer = answers.find(({ node }) => node === leader);
+  // The answers are from different moments.
+  if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
+  return answer !== undefined
+    ? `${leader} leads and does not answer; taactl status says why`
+    : `${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
+}
+
+/** The preferred site of the leader, if one was ordered. */
+export function preferenceOf({
+  preferredSite: site,
+  nodes,
+}: GetStatusResponse__Output): readonly (readonly [string, string])[] {
+  if (site === '') return [];
+  const canLead = nodes.some((node) => node.inForce && node.kind === 'full' && node.site === site);
+  return [['preferred site', canLead ? site : `${site}: no effect while it has no full member in force`]];
+}
+
+export function answerJson(answer: NodeAnswer<object>) {
+  return 'value' in answer
+    ? { node: answer.node, reachable: true, ...(jsonOf(answer.value) as Record<string, never>) }
+    : { node: answer.node, reachable: false, error: answer.error.reason, detail: answer.error.detail };
+}
+
+export const statusCommand = command(
+  'status',
+  'state of the cluster: leader, log, published checkpoint, clocks',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      const answers = await statusOfAll(connection);
+      const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+      const best = bestView(answers);
+      const waitingOrders = views.length === 0 ? null : await waitingOrdersOf(connection);
+      const document = {
+        cluster: connection.cluster,
+        laboratory: best?.laboratory ?? null,
+        leader: best === undefined || best.leader === '' ? null : best.leader,
+        preferredSite: best === undefined || best.preferredSite === '' ? null : best.preferredSite,
+        term: best?.term ?? null,
+        logSize: best?.logSize ?? null,
+        publishedSize: best?.publishedSize ?? null,
+        clusterTimeTaiNs: best?.clusterTimeTaiNs ?? null,
+        waitingOrders,
+        nodes: answers.map(answerJson),
+      };
+      print(session, flags, document, () => statusTable(document, answers));
+      // Only some of the nodes answered.
+      if (views.length < answers.length) session.exitCode = exitCodes.notFullyChecked;
+    }),
+);
+
+/** Null if the node is older and knows no such orders. */
+async function waitingOrdersOf(connection: Connection): Promise<number | null> {
+  try {
+    return (await connection.call('ListWaitingOrders', {})).value.orders.length;
+  } catch (error) {
+    if (error instanceof RpcError) return null;
+    throw error;
+  }
+}
+
+const waitingFields = (count: number): readonly (readonly [string, string])[] =>
+  count === 0 ? [] : [['waiting orders', `${count}, for more signatures: taactl approval list`]];
+
+export function statusTable(
+  document: {
+    readonly cluster: string;
+    readonly leader: string | null;
+    readonly laboratory: boolean | null;
+    readonly waitingOrders?: number | null;
+  },
+  answers: readonly StatusAnswer[],
+): string {
+  const best = bestView(answers);
+  const head = renderFields([
+    ['cluster', `${document.cluster}${document.laboratory === true ? ' (laboratory: not UTC(NICT))' : ''}`],
+    ['leader', document.leader ?? 'none: nothing can be committed'],
+    ...(best === undefined ? [] : preferenceOf(best)),
+    ...waitingFields(document.waitingOrders ?? 0),
+  ]);
+  const table = renderTable<StatusAnswer>(
+    [
+      { title: 'node', value: ({ node }) => node },
+      { title: 'site', value: column(({ site }) => site) },
+      { title: 'role', value: column(({ role }) => word(role) ?? '') },
+      { title: 'term', detail: true, value: column(({ term }) => term), right: true },
+      { title: 'applied', detail: true, value: column(({ appliedIndex }) => appliedIndex), right: true },
+      { title: 'log size', detail: true, value: column(({ logSize }) => logSize), right: true },
+      { title: 'published', detail: true, value: column(({ publishedSize }) => publishedSize), right: true },
+      { title: 'clock', value: column(({ clockState }) => word(clockState) ?? '') },
+      { title: 'sessions', detail: true, value: column(({ sessions }) => sessions), right: true },
+      {
+        title: 'state',
+        value: (answer) =>
+          'error' in answer
+            ? `${answer.error.reason}: ${answer.error.detail}`
+            : answer.value.impairments.join(' ') || 'ok',
+      },
+    ],
+    answers,
+  );
+  const details = answers.flatMap((answer) =>
+    'value' in answer
+      ? [...answer.value.impairmentDetails, ...answer.value.warnings].map(
+          (detail) => `${answer.node}: ${detail}`,
+        )
+      : [],
+  );
+  const below = [...details, ...(best === undefined ? [] : notAsked(best, answers))];
+  return [head, table, ...(below.length === 0 ? [] : [`${below.join('\n')}\n`])].join('\n');
+}
+
+/** Otherwise nobody would notice that a member is down which is not among the endpoints. */
+const notAsked = (
+  { nodes }: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): readonly string[] =>
+  nodes
+    .filter(({ node }) => answers.every((answer) => answer.node !== node))
+    .map(
+      ({ node }) =>
+        `${node}: not asked; add ${node}=HOST:PORT, its administration listener, to --endpoints or the context`,
+    );
+
+/** A table cell, '-' for a node that did not answer. */
+export const column =
+  <T>(value: (answer: T) => string) =>
+  (answer: NodeAnswer<T>): string =>
+    'value' in answer ? value(answer.value) : '-';

@@ -1,0 +1,108 @@
+/** What the table of the criteria is made from, asked of a running cluster. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Evidence } from './export/write.js';
+import { hexOf } from '../base/bytes.js';
+import type { ClusterFacts } from '../compliance/core/cluster-facts.js';
+import type { FindRecords } from '../compliance/gather.js';
+import type { Connection } from '../operator/connection.js';
+import { fetchSalted } from '../operator/documents.js';
+import { LogReader } from '../operator/log-reader.js';
+import { drillDaysIn } from '../register/drills.js';
+import { RpcError } from '../wire/rpc-error.js';
+import { entriesIn } from '../operator/register/entries.js';
+
+export interface Source {
+  readonly facts: ClusterFacts;
+  readonly find: FindRecords;
+  readonly evidence: () => Promise<Evidence>;
+}
+
+export async function sourceAt(connection: Connection): Promise<Source> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const facts = await factsAt(connection);
+  // After the state, so that the log has every record that the state names.
+  return { facts, find: await recordFinder(log), evidence: () => evidenceAt(connection, log) };
+}
+
+/** Answers from the log as far as it goes now. */
+export async function recordFinder(log: LogReader): Promise<FindRecords> {
+  const end = await log.size();
+  return (question) => patiently(() => log.find({ ...question, end, newest: question.oldest !== true }));
+}
+
+const PAUSE_MS = 250;
+
+/** At the rate that a node allows. */
+async function patiently<T>(call: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      if (RpcError.from(error).reason !== 'RATE_LIMITED') throw error;
+      await delay(PAUSE_MS);
+    }
+  }
+}
+
+async function factsAt(connection: Connection): Promise<ClusterFacts> {
+  const [{ value: status }, { value: policy }, people, clients, subscribers, entries] = await Promise.all([
+    connection.call('GetStatus', {}),
+    connection.call('GetPolicy', {}),
+    connection.call('ListPeople', {}),
+    connection.call('ListClients', {}),
+    connection.call('ListSubscribers', {}),
+    entriesIn(connection, { withoutTexts: true }),
+  ]);
+  const permits = policy.approvals.find(({ orders }) => orders === 'permits');
+  return {
+    cluster: status.cluster,
+    laboratory: status.laboratory,
+    version: status.stateMachineVersion,
+    members: status.nodes
+      .filter(({ inForce }) => inForce)
+      .map(({ node, site, kind }) => ({ id: node, site, kind })),
+    policy: {
+      version: Number(policy.version),
+      sourceName: policy.sourceName,
+      sourceOid: policy.sourceOid,
+      taaStop: BigInt(policy.taaStopNs),
+      signatures: permits?.signatures ?? 1,
+      approvers: permits?.roles ?? [],
+      suspensionNotice: BigInt(policy.suspensionNoticeNs),
+      terminationNotice: BigInt(policy.terminationNoticeNs),
+      reportDay: policy.reportDay,
+      drillDays: drillDaysIn(policy.drillDays),
+    },
+    people: people.value.people,
+    devices: clients.value.clients.map(({ device, subscriber, stopped, held, policy: own }) => ({
+      id: device,
+      subscriber,
+      stopped,
+      held,
+      limit: BigInt(own?.limitNs ?? 0),
+      lease: BigInt(own?.leaseNs ?? 0),
+    })),
+    subscribers: subscribers.value.subscribers.map(({ subscriber, details, settledBefore }) => ({
+      id: subscriber,
+      details: hexOf(details),
+      contacts: settledBefore.map(Number),
+    })),
+    entries,
+  };
+}
+
+async function evidenceAt(connection: Connection, log: LogReader): Promise<Evidence> {
+  const { documents } = (await connection.call('ListDocuments', {})).value;
+  const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
+  return {
+    genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    checkpoint: (size) => patiently(() => log.checkpoint(size)),
+    inclusionProof: (leaf, size) => patiently(() => log.inclusionProof(leaf, size)),
+    document: async (hash) => {
+      const leaf = leaves.get(hexOf(hash));
+      return leaf === undefined ? null : { ...(await patiently(() => fetchSalted(connection, hash))), leaf };
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** A report as one of the files that people ask for. */
+
+import type { MonthlyReport } from '../../report/core/format.js';
+import type { DerivedReport } from '../../report/derive.js';
+import { namesInLog } from '../../report/log-names.js';
+import { csvOf } from '../../report/rendering/csv.js';
+import { madeAt } from '../../report/rendering/figures.js';
+import { fontWarning } from '../../report/rendering/font.js';
+import { htmlOf } from '../../report/rendering/html.js';
+import type { Language } from '../../report/rendering/names.js';
+import { textOf } from '../../report/rendering/page.js';
+import { reportPage } from '../../report/rendering/report-page.js';
+import { subjectOf } from '../../operator/units.js';
+import type { Reports } from './log.js';
+
+export interface FileWanted {
+  readonly format: 'pdf' | 'html' | 'csv' | 'cbor';
+  readonly language?: Language | undefined;
+  readonly issuer?: string | undefined;
+}
+
+/** Names as they are now: a later record may have changed them. */
+export async function namesIn(log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> {
+  const { names, language } = await namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+  return { names: { ...names, issuer: (await log.issuer()) || names.issuer }, language };
+}
+
+export interface Rendered {
+  readonly contents: Uint8Array | string;
+  /** What the file cannot show as it is; null if there is nothing. */
+  readonly warning: string | null;
+}
+
+export async function renderedReport(
+  { report, hash, file }: Pick<DerivedReport, 'report' | 'hash' | 'file'>,
+  findNames: () => ReturnType<typeof namesInLog>,
+  { format, language, issuer }: FileWanted,
+): Promise<Rendered> {
+  if (format === 'cbor') return { contents: file, warning: null };
+  const found = await findNames();
+  const names = { ...found.names, issuer: issuer ?? found.names.issuer };
+  const spoken = language ?? found.language;
+  if (format === 'csv') return { contents: csvOf(report, hash, names, spoken), warning: null };
+  const page = reportPage(report, hash, names, spoken);
+  if (format === 'html') return { contents: htmlOf(page), warning: null };
+  const { pdfOf } = await import('../../report/rendering/pdf.js');
+  return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)) };
+}

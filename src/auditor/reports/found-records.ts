@@ -1,0 +1,32 @@
+/** Records of some types, as the history of a node finds them: to read the whole log for them takes hours after some years. */
+
+import type { LogReader } from '../../operator/log-reader.js';
+import type { PlacedLeaf, ReportLog } from '../../report/derive.js';
+import { firstAt } from '../../report/scan.js';
+import { RpcError } from '../../wire/rpc-error.js';
+
+/** @param scanned the same log; it is read where no node has a history ready */
+export const withFoundRecords = (scanned: ReportLog, reader: Pick<LogReader, 'find'>): ReportLog => ({
+  ...scanned,
+  records: async function* (types, from) {
+    const start = 'leaf' in from ? from.leaf : await firstAt(scanned.leaf, from.time, scanned.size);
+    yield* (await found(reader, types, start, scanned.size)) ?? scanned.records(types, { leaf: start });
+  },
+});
+
+async function found(
+  reader: Pick<LogReader, 'find'>,
+  types: readonly string[],
+  start: number,
+  end: number,
+): Promise<readonly PlacedLeaf[] | null> {
+  try {
+    const all: (readonly PlacedLeaf[])[] = [];
+    for (const type of types)
+      all.push(await reader.find({ filter: { type }, start, end, limit: Infinity, newest: false }));
+    return all.flat().sort((a, b) => a.index - b.index);
+  } catch (error) {
+    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,85 @@
+/** One report as a file: derived from the log for those who may read that, signed by its receipt for a subscriber's people. */
+
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { decodeReport, reportHash } from '../../report/core/format.js';
+import type { DerivedReport } from '../../report/derive.js';
+import { formatMonth } from '../../time/month.js';
+import type { Genesis } from '../../verify/genesis.js';
+import type { FileWanted, Rendered } from './file.js';
+import type { Connected } from '../../operator/connection.js';
+import { CliError, exitCodes } from '../../operator/errors.js';
+import { reportsIn, type ReportRecord, type Reports } from './log.js';
+import { ownNames, ownReport, type WantedReport } from './own-reports.js';
+
+/** @throws CliError if there is none */
+export async function recordWanted(
+  log: Reports,
+  { subscriber: of, month: on, number: wanted }: WantedReport,
+) {
+  const all = (await reportsIn(log)).filter((each) => each.subscriber === of && each.month === on);
+  const found = wanted === null ? all.at(-1) : all.find((each) => each.number === wanted);
+  if (found !== undefined) return found;
+  const which = wanted === null || all.length === 0 ? 'no report' : `no report of number ${wanted}`;
+  throw new CliError(
+    exitCodes.failed,
+    'NOT_FOUND',
+    `${of} has ${which} on ${formatMonth(on)}; taactl report list shows what is on record, and taactl policy show on which day reports are made`,
+  );
+}
+
+/** Derives it anew from the log up to the leaf that the record names. */
+export async function derivedAgain(log: Reports, record: ReportRecord): Promise<DerivedReport> {
+  const { deriveReport } = await import('../../report/derive.js');
+  const derived = await deriveReport(log.upTo(record.size), record);
+  if (typeof derived !== 'string') return derived;
+  throw new CliError(
+    exitCodes.verificationFailed,
+    'REPORT_DIFFERS',
+    `nothing can be derived for ${record.subscriber} on ${formatMonth(record.month)} from this log, but a report is on record at leaf ${record.leaf}`,
+  );
+}
+
+export const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash'>): CliError =>
+  new CliError(
+    exitCodes.verificationFailed,
+    'REPORT_DIFFERS',
+    `the log gives a report with the SHA-256 ${hexOf(derived.hash)}, and ${record.node} put ${hexOf(record.hash)} on record (leaf ${record.leaf}); ` +
+      'one of them is wrong: verify the log (taactl audit verify)',
+  );
+
+export const fileNameOf = ({ subscriber, month }: WantedReport, number: number, format: string): string =>
+  `report-${subscriber.replace(/[^\w.-]/g, '_')}-${formatMonth(month)}-${number}.${format}`;
+
+interface Obtained extends Rendered {
+  readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
+  /** What signs these contents, if anything does. */
+  readonly receipt: Uint8Array | null;
+}
+
+export async function fromLog(log: Reports, wanted: WantedReport, as: FileWanted): Promise<Obtained> {
+  const record = await recordWanted(log, wanted);
+  // What a second site has confirmed need not be derived a third time, which means reading the whole month.
+  const file = record.confirmedBy === null ? null : await log.document(record.document);
+  const derived =
+    file === null
+      ? await derivedAgain(log, record)
+      : { file, hash: reportHash(file), report: decodeReport(file) };
+  if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
+  const { namesIn, renderedReport } = await import('./file.js');
+  const rendered = await renderedReport(derived, () => namesIn(log, derived.report), as);
+  return { record, ...rendered, receipt: null };
+}
+
+export async function fromNode(
+  connected: Connected,
+  wanted: WantedReport,
+  as: FileWanted,
+  trusted: () => Promise<Genesis>,
+): Promise<Obtained> {
+  const record = await ownReport(connected, wanted, trusted);
+  const { bytes: file, hash, receipt } = record;
+  const report = decodeReport(file);
+  const { renderedReport } = await import('./file.js');
+  const rendered = await renderedReport({ report, hash, file }, () => ownNames(connected, report), as);
+  return { record, ...rendered, receipt: as.format === 'cbor' ? receipt : null };
+}

@@ -1,0 +1,104 @@
+/** The reports in the log of a running node or of a copied data directory. */
+
+import { readMonth } from '../../authority/commands/values.js';
+import { CborReader } from '../../base/cbor-reader.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import type { ReportLog } from '../../report/derive.js';
+import type { ReadBody } from '../../report/log-names.js';
+import type { Month } from '../../time/month.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { DirectoryLog } from '../offline/log.js';
+import type { Connection } from '../../operator/connection.js';
+
+export interface Reports {
+  readonly size: number;
+  readonly upTo: (size: number) => ReportLog;
+  readonly body: ReadBody;
+  /** The name under which the node mails reports; empty if it has none, and for a copied directory. */
+  readonly issuer: () => Promise<string>;
+  /** A file as the nodes keep it; null where it cannot be had so. */
+  readonly document: (hash: Uint8Array) => Promise<Uint8Array | null>;
+}
+
+/** Leaves that a node sends at once. */
+const PAGE = 256;
+
+export async function reportsAt(connection: Connection): Promise<Reports> {
+  await connection.askNewest();
+  const { LogReader } = await import('../../operator/log-reader.js');
+  const { fetchDocument } = await import('../../operator/documents.js');
+  const { withFoundRecords } = await import('./found-records.js');
+  const reader = new LogReader(connection);
+  const scanned = await reportsOf(reader);
+  return {
+    ...scanned,
+    issuer: async () => (await connection.call('GetStatus', {})).value.reportIssuer,
+    upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
+    // Whatever keeps it back, the report can still be derived.
+    document: (hash) => fetchDocument(connection, hash).catch(() => null),
+  };
+}
+
+export async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Promise<Reports> {
+  const { scannedLog } = await import('../../report/scan.js');
+  // One leaf is asked for while a time is sought; otherwise as many as an answer holds.
+  const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);
+  return {
+    size: await log.size(),
+    upTo: (size) => scannedLog(read, size),
+    document: () => Promise.resolve(null),
+    issuer: () => Promise.resolve(''),
+    body: async (hash) => {
+      try {
+        return (await log.body(hash)).body;
+      } catch (error) {
+        if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
+        throw error;
+      }
+    },
+  };
+}
+
+export interface ReportRecord {
+  readonly subscriber: string;
+  readonly month: Month;
+  readonly number: number;
+  readonly leaf: number;
+  readonly node: string;
+  readonly hash: Uint8Array;
+  readonly size: number;
+  /** By which nodes keep the file. */
+  readonly document: Uint8Array;
+  confirmedBy: string | null;
+  confirmedLeaf: number | null;
+  disputedBy: string | null;
+}
+
+/** In the order in which they were made. */
+export async function reportsIn(log: Reports): Promise<readonly ReportRecord[]> {
+  const found = new Map<number, ReportRecord>();
+  const types = ['report', 'reportConfirmed', 'reportDisputed'];
+  for await (const { index, leaf } of log.upTo(log.size).records(types, { leaf: 0 })) {
+    const record = new CborReader(recordOf(leaf) ?? new Map(), `leaf ${index}`);
+    const [type, node] = [record.text('type'), record.text('node')];
+    if (type === 'report') {
+      found.set(index, {
+        subscriber: record.text('subscriber'),
+        month: readMonth(record, 'month'),
+        number: record.uint('number'),
+        leaf: index,
+        node,
+        hash: record.bytes('hash'),
+        size: record.uint('size'),
+        document: record.bytes('document'),
+        ...{ confirmedBy: null, confirmedLeaf: null, disputedBy: null },
+      });
+      continue;
+    }
+    const report = found.get(record.uint('report'));
+    if (report === undefined) continue;
+    if (type === 'reportDisputed') report.disputedBy = node;
+    else [report.confirmedBy, report.confirmedLeaf] = [node, index];
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,125 @@
+/** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
+
+import { checkpointIn, provenLeaf } from '../../auditor/evidence/leaf-proof.js';
+import { languages } from '../../authority/subscribers/details.js';
+import { bytesOf } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { answering, Refusal, serving, type ConsolePage, type Reach } from '../route.js';
+import { label } from './instants.js';
+import { deviceNames } from './matters.js';
+import {
+  formats,
+  listNotices,
+  listReports,
+  reportFile,
+  type Notice,
+  type Report,
+} from '../view/reports/api.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { formatMonth, parseMonth } from '../../time/month.js';
+import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
+import { encodeReportReceipt } from '../../verify/report-receipt.js';
+import { fileNameOf, fromLog, fromNode, recordWanted } from '../../auditor/reports/get.js';
+import { reportsAt, reportsIn } from '../../auditor/reports/log.js';
+import {
+  ownReport,
+  ownReports,
+  requireSigned,
+  type WantedReport,
+} from '../../auditor/reports/own-reports.js';
+
+const NOTICES = 20;
+
+async function reportsFor(reach: Reach): Promise<readonly Report[]> {
+  const { connection } = reach;
+  const all = connection.isOfSubscriber
+    ? await ownReports(reach, undefined)
+    : await reportsIn(await reportsAt(connection));
+  return all
+    .toSorted((a, b) => b.month - a.month || a.subscriber.localeCompare(b.subscriber) || b.number - a.number)
+    .map(({ subscriber, month, number, confirmedBy, disputedBy }) => ({
+      subscriber,
+      month: formatMonth(month),
+      number,
+      confirmedBy,
+      disputedBy,
+    }));
+}
+
+async function noticesFor({ connection }: Reach, subscriber: string) {
+  const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
+  const names = deviceNames((await connection.call('ListClients', {})).value.clients);
+  const notices: Notice[] = [];
+  // One after the other: a node limits how much it is asked at once.
+  for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
+    const { subject, text, values } = (await connection.call('GetNotice', { notice, subscriber })).value;
+    const id = values['device'];
+    const device = id === undefined ? null : { id, name: names.get(id) ?? id };
+    const time = timeTaiNs === '0' ? null : label(BigInt(timeTaiNs));
+    notices.push({ notice: Number(notice), time, device, subject, text, subscribers });
+  }
+  return { notices, hasMore: sent.length > NOTICES };
+}
+
+/** Staff do not call the subscribers' service, so their receipt is put together from the log. It is verified like a subscriber's. */
+async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genesis: Genesis) {
+  const reports = await reportsAt(connection);
+  const { leaf, confirmedLeaf, number } = await recordWanted(reports, wanted);
+  if (confirmedLeaf === null)
+    throw new Refusal('NOT_FOUND', 'a report has a receipt once a second site has confirmed it');
+  const log = new LogReader(connection);
+  const { note, members } = await log.checkpoint(confirmedLeaf + 1);
+  const receipt = encodeReportReceipt({
+    checkpoint: note,
+    members: members.length === 0 ? undefined : decodeMembershipSteps(members),
+    report: await provenLeaf(log, leaf, checkpointIn(note)),
+    confirmation: await provenLeaf(log, confirmedLeaf, checkpointIn(note)),
+  });
+  const { contents } = await fromLog(reports, wanted, { format: 'cbor' });
+  requireSigned({ bytes: bytesIn(contents), receipt }, wanted, genesis);
+  return { number, receipt };
+}
+
+const bytesIn = (contents: string | Uint8Array): Uint8Array =>
+  typeof contents === 'string' ? bytesOf(contents) : contents;
+
+/** @param genesis the file that the person trusts; null: that of a node */
+export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
+  id: 'reports',
+  title: { en: 'Reports', ja: 'レポート' },
+  module: 'view/reports/page.js',
+  style: 'browser/records.css',
+  routes: [
+    answering(listReports, (_asked, reach) => reportsFor(reach)),
+    answering(listNotices, (asked, reach) => noticesFor(reach, asked.text('subscriber'))),
+    serving(reportFile, async (asked, reach) => {
+      const { connection } = reach;
+      const month = parseMonth(asked.text('month'));
+      const format = formats.find((name) => name === asked.text('format'));
+      const language = languages.find((name) => name === asked.text('language'));
+      if (month === null || format === undefined || language === undefined)
+        throw new Refusal('MALFORMED_MESSAGE', 'there is no such month, format or language');
+      const wanted = { subscriber: asked.text('subscriber'), month, number: asked.number('number') };
+      const trusted = async () =>
+        verifyGenesis(
+          genesis ?? new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+          nodeVerifier,
+        ).genesis;
+      if (format === 'receipt') {
+        const { number, receipt } = connection.isOfSubscriber
+          ? await ownReport(reach, wanted, trusted)
+          : await receiptFromLog(reach, wanted, await trusted());
+        // As `taactl report get` names it.
+        return { name: `${fileNameOf(wanted, number, 'cbor')}.receipt`, bytes: receipt };
+      }
+      const { record, contents } = connection.isOfSubscriber
+        ? await fromNode(reach, wanted, { format, language }, trusted)
+        : await fromLog(await reportsAt(connection), wanted, { format, language });
+      return {
+        name: fileNameOf(wanted, record.number, format),
+        bytes: bytesIn(contents),
+      };
+    }),
+  ],
+});

@@ -1,0 +1,114 @@
+/**
+ * What all drills share. The entry of the register is opened first, so that a drill that fails, or whose command is killed, is on record as
+ * well. The protocol becomes its document; only a drill that passed reaches the stage `held`, and is closed.
+ */
+
+import type { Order } from '../authority/orders/index.js';
+import { bytesOf } from '../base/bytes.js';
+import type { Document } from '../operator/documents.js';
+import type { Committed } from '../operator/ordering.js';
+import { PASSED, protocolName } from '../register/drills.js';
+import type { EntryKind } from '../register/kinds.js';
+import { taiFromDate } from '../time/leap-table.js';
+import {
+  entryNumbered,
+  keptDocuments,
+  today,
+  withTexts,
+  type KnownEntry,
+} from '../operator/register/entries.js';
+import { numbersIn } from '../operator/register/steps.js';
+import type { Connected } from '../operator/connection.js';
+import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import { requireVersion } from '../operator/orders/acceptance.js';
+import { sendAll, textsDocument } from '../operator/register/entry-documents.js';
+
+/** What a drill is held with. */
+export interface Holding extends Connected {
+  /** A line of the protocol. */
+  readonly note: (line: string) => void;
+  /** What the person has to do now. */
+  readonly ask: (line: string) => void;
+  /** Signed by the person. If it waits for approvals, the protocol and the exit code say so. */
+  readonly order: (order: Order) => Promise<Committed>;
+  /** From now on Ctrl-C only ends the waiting, so that what the drill has done can be undone. */
+  readonly interruption: () => AbortSignal;
+  /** Asks until there is an answer other than null. @param what to follow "waited in vain for" @throws CliError */
+  readonly until: <T>(what: string, withinMs: number, look: () => Promise<T | null>) => Promise<T>;
+}
+
+export interface Drill {
+  readonly kind: EntryKind;
+  readonly title: string;
+  readonly sites: readonly string[];
+  /** It has passed if this resolves. */
+  readonly hold: (holding: Holding) => Promise<void>;
+}
+
+export const drillFailed = (why: string): CliError => new CliError(exitCodes.failed, 'DRILL_FAILED', why);
+
+/** Says how long it is since now: "4.2 s". */
+export function stopwatch(): () => string {
+  const begun = performance.now();
+  return () => `${((performance.now() - begun) / 1000).toFixed(1)} s`;
+}
+
+/** Only this command sets `since` of a drill: by that, the table of the criteria tells a drill that was run from one that was declared. */
+const runMark = () => ({ since: taiFromDate(Date.now()) });
+
+type Make = (bytes: Uint8Array) => Document;
+
+/** Null: the order waits for approvals. */
+export async function opened(
+  holding: Holding,
+  { kind, title, sites }: Drill,
+  make: Make,
+): Promise<KnownEntry | null> {
+  const texts = textsDocument({ title, people: '', note: '', files: [] }, make);
+  const fields = { sites, responsible: holding.credentials.person.name, texts: texts.hash, ...runMark() };
+  const order: Order = { command: 'openEntry', entries: [{ kind, fields }] };
+  await requireVersion(holding.connection, order);
+  await sendAll(holding, [texts]);
+  const { leaf, waiting } = await holding.order(order);
+  return waiting === null ? entryNumbered(holding, Number((await numbersIn(holding, leaf))['entry'])) : null;
+}
+
+export async function planned(holding: Holding, { kind }: Drill, number: number): Promise<KnownEntry> {
+  const entry = await entryNumbered(holding, number);
+  if (entry.kind === kind && entry.stage === 'planned' && entry.closed === null) return entry;
+  throw usageError(
+    `--entry: ${number} is no ${kind} that is planned and open; leave it out to open a new one`,
+  );
+}
+
+export async function attach(
+  holding: Holding,
+  number: number,
+  stage: 'planned' | 'held',
+  protocol: readonly string[],
+  make: Make,
+): Promise<Committed> {
+  // Somebody may have changed it meanwhile.
+  const entry = await withTexts(holding, await entryNumbered(holding, number));
+  const { kind, changed: after, title, people, note } = entry;
+  const file = make(bytesOf(`${protocol.join('\n')}\n`));
+  const all = [...keptDocuments(entry), { hash: file.hash, name: protocolName(entry.documents.length + 1) }];
+  const texts = textsDocument({ title, people, note, files: all.map(({ name }) => name) }, make);
+  await sendAll(holding, [file, texts]);
+  const day = stage === 'held' ? { from: today() } : {};
+  const change = { ...day, ...runMark(), documents: all.map(({ hash }) => hash), texts: texts.hash };
+  return holding.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
+}
+
+/** @returns whether the entry is closed, which it is not while an order waits for approvals */
+export async function finish(
+  holding: Holding,
+  { number: entry, kind }: KnownEntry,
+  protocol: readonly string[],
+  make: Make,
+): Promise<boolean> {
+  const { leaf: after, waiting } = await attach(holding, entry, 'held', protocol, make);
+  if (waiting !== null) return false;
+  const closing = { entry, kind, after, outcome: 'done', reason: PASSED } as const;
+  return (await holding.order({ command: 'closeEntry', ...closing })).waiting === null;
+}

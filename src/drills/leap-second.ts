@@ -1,0 +1,74 @@
+/**
+ * The drill of a leap second. None can be made for a cluster in service, so a laboratory of this program goes through one, on this
+ * machine's loopback and in a directory that is removed afterwards. The operator's cluster gets the entry, and nothing else.
+ */
+
+import { DirectoryAuditor } from '../auditor/offline/auditor.js';
+import { withScratch } from '../auditor/offline/scratch.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { packageVersion } from '../host/process/version.js';
+import type { LabCluster } from '../lab/lab-cluster.js';
+import { Laboratory } from '../lab/laboratory.js';
+import { passLeapSecond } from '../lab/leap-second.js';
+import { leapStory } from '../lab/stories.js';
+import { together, type Words } from '../lab/words.js';
+import { verifyGenesis } from '../verify/genesis.js';
+import type { Connected } from '../operator/connection.js';
+import { drillFailed, type Drill, type Holding } from './entry.js';
+
+export async function leapSecondDrill({ connection }: Connected, withinMs: number): Promise<Drill> {
+  const { nodes } = (await connection.call('GetStatus', {})).value;
+  const version = packageVersion();
+  const others = nodes.filter(({ programVersion }) => programVersion !== '' && programVersion !== version);
+  const hold = async (holding: Holding): Promise<void> => {
+    holding.note(`a laboratory of version ${version} starts on this machine`);
+    for (const { node, programVersion } of others)
+      holding.note(`${node} runs version ${programVersion}, which is NOT tried`);
+    await inLaboratory(async (lab) => {
+      await goThrough(lab, holding, withinMs);
+      await lab.close();
+      await verifyLog(lab.cluster, holding);
+    });
+  };
+  return { kind: 'drill-leap-second', title: 'A leap second in a laboratory', sites: [], hold };
+}
+
+function inLaboratory(work: (lab: Laboratory) => Promise<void>): Promise<void> {
+  let lab: Laboratory | undefined;
+  const run = async (directory: string): Promise<void> => {
+    lab = await Laboratory.prepare(directory, () => undefined);
+    try {
+      await work(lab);
+    } finally {
+      await lab.close();
+    }
+  };
+  return withScratch('taa-drill-', run, () => lab?.cluster.killAll());
+}
+
+async function goThrough(lab: Laboratory, { note }: Holding, withinMs: number): Promise<void> {
+  const signal = AbortSignal.timeout(withinMs);
+  const tell = ({ en }: Words): void => note(en);
+  await lab.startNodes();
+  await lab.startTsas();
+  const passage = await passLeapSecond(lab, { tell, signal }).catch((error: unknown) => {
+    throw signal.aborted ? drillFailed(`waited ${withinMs / 1000} s in vain for the laboratory`) : error;
+  });
+  const { ending, sentences } = leapStory(passage);
+  if (ending === 'wrong') throw drillFailed(together(sentences).en);
+  sentences.forEach(tell);
+  const { certificates, decisions } = lab.wrong.sight;
+  if (certificates > 0) throw drillFailed(`a TSA that is 700 ms wrong got ${certificates} certificates`);
+  note(`A TSA that is 700 ms wrong failed ${decisions} audits, and passed none.`);
+}
+
+async function verifyLog(cluster: LabCluster, { note }: Holding): Promise<void> {
+  const auditor = new DirectoryAuditor();
+  const path = cluster.dataDirectory(cluster.names[0] as string);
+  const genesis = verifyGenesis(cluster.files.genesis, nodeVerifier);
+  const { findings, records } = await auditor.audit({ path, genesis }).finally(() => auditor.close());
+  const [first] = findings;
+  if (first !== undefined)
+    throw drillFailed(`the log of the laboratory: ${first.code}, ${first.where}: ${first.detail}`);
+  note(`Its log is intact: ${records.records} records, ${records.certificates} certificates verified.`);
+}

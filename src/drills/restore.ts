@@ -1,0 +1,128 @@
+/** The drill of a restore: all that `taad restore` does, into a directory that is removed afterwards. No node is ever started on it. */
+
+import { join, resolve } from 'node:path';
+import { DirectoryAuditor } from '../auditor/offline/auditor.js';
+import { withScratch } from '../auditor/offline/scratch.js';
+import { bytesOf, hexOf } from '../base/bytes.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { allowsRecovery } from '../host/backup/keys.js';
+import { upTo } from '../host/backup/index.js';
+import { provenBackup, restoreInto } from '../host/backup/restore.js';
+import { LogReader } from '../operator/log-reader.js';
+import { logKeyIn } from '../operator/recovering.js';
+import { keyDamageText, verifyKeyFiles } from '../store/backup-key-files.js';
+import { chooseEngine, isBackup, type Backup } from '../store/index.js';
+import { ed25519Spki } from '../verify/log/checkpoint-policy.js';
+import { readCheckpoint } from '../verify/log/checkpoint.js';
+import { verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
+import type { Membership } from '../verify/members/membership.js';
+import { verifyConsistency } from '../verify/log/merkle.js';
+import type { Connected } from '../operator/connection.js';
+import { usageError } from '../operator/errors.js';
+import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+
+export interface RestoreDrill {
+  readonly from: string;
+  /** Directories with `log.key`. */
+  readonly keys: readonly string[];
+  /** One for all of them, or one for each. */
+  readonly passphraseFiles: readonly string[];
+}
+
+type State = Awaited<ReturnType<typeof provenBackup>>['state'];
+
+export async function restoreDrill({ connection }: Connected, given: RestoreDrill): Promise<Drill> {
+  const { from, keys, passphraseFiles } = given;
+  if (!isBackup(from)) throw usageError(`--from: ${from} is no backup, or this account may not enter it`);
+  if (passphraseFiles.length > 1 && passphraseFiles.length !== keys.length)
+    throw usageError('give one --keys-passphrase-file for all --keys, or one for each');
+  const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const genesis = verifyGenesis(genesisBytes, nodeVerifier);
+  const hold = async (holding: Holding): Promise<void> => {
+    const { backup, state } = await provenBackup(resolve(from), genesisBytes, genesis.genesis);
+    const { size, root } = state.ledger.head();
+    holding.note(
+      `the backup of ${backup.head.node} holds ${size} records ${upTo(state)}, root ${hexOf(root)}`,
+    );
+    await requireContinued(holding, state);
+    await requireSoundKeyFiles(holding, backup);
+    tryKeys(holding, state.authority.membership().current, given);
+    await restoreAndVerify(holding, backup, state, genesis);
+  };
+  return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
+}
+
+async function requireContinued({ connection, note }: Holding, { ledger }: State): Promise<void> {
+  const { size, root } = ledger.head();
+  const reader = new LogReader(connection);
+  await connection.askNewest();
+  const newest = readCheckpoint((await reader.checkpoint()).note)?.checkpoint;
+  const isPrefix =
+    newest !== undefined &&
+    newest.size >= size &&
+    verifyConsistency(size, newest.size, await reader.consistencyProof(size, newest.size), root, newest.root);
+  if (!isPrefix) throw drillFailed('the log of the cluster does not continue this backup; make a new one');
+  note(`the cluster continues it; the loss of every site would now cost ${newest.size - size} records`);
+}
+
+async function requireSoundKeyFiles({ note }: Holding, { path }: Backup): Promise<void> {
+  const keyFiles = await verifyKeyFiles(path);
+  const damage = keyDamageText(path, keyFiles);
+  if (damage !== null) throw drillFailed(`the backup is damaged: ${damage}`);
+  for (const directory of keyFiles.unverified)
+    note(`${directory} has no checksums: a damaged key there cannot be told from a wrong passphrase`);
+}
+
+/** What they sign is no recovery, and allows nothing. */
+function tryKeys({ note }: Holding, membership: Membership, { keys, passphraseFiles }: RestoreDrill): void {
+  if (keys.length === 0) {
+    note('the copies of the log keys, which a recovery needs, were NOT tried');
+    return;
+  }
+  const message = bytesOf('taa drill v1');
+  const holders = keys.map((directory, at) => {
+    const signature = logKeyIn(directory, passphraseFiles[at] ?? passphraseFiles[0] ?? null).signNow(message);
+    const member = membership.members.find(({ logKey }) =>
+      nodeVerifier.verify('ed25519', ed25519Spki(logKey), message, signature),
+    );
+    if (member === undefined) throw drillFailed(`${directory} holds the log key of no member in the backup`);
+    return member.id;
+  });
+  const [names, { quorum, distinctSites }] = [holders.join(', '), membership];
+  if (!allowsRecovery(membership, holders))
+    throw drillFailed(
+      `a recovery needs the log keys of ${quorum} voters at ${distinctSites} sites, not only of ${names}`,
+    );
+  note(`the log keys of ${names} were opened and sign; they would allow a recovery`);
+}
+
+async function restoreAndVerify(
+  { note }: Holding,
+  backup: Backup,
+  state: State,
+  genesis: VerifiedGenesis,
+): Promise<void> {
+  const lacking = state.authority.register().documents.size - backup.head.documents.length;
+  if (lacking > 0) throw drillFailed(`the backup lacks ${lacking} documents`);
+  const { engine } = await chooseEngine({});
+  await withScratch('taa-drill-', async (scratch) => {
+    const path = join(scratch, 'data');
+    const took = stopwatch();
+    const { clusterId } = genesis.genesis;
+    const place = { path, clusterId, nodeId: backup.head.node, engine, awaitsRecovery: true };
+    await restoreInto(place, backup, state, () => undefined);
+    note(`restored in ${took()}, with ${backup.head.documents.length} documents`);
+    const auditor = new DirectoryAuditor();
+    const { verdict, findings, records } = await auditor
+      .audit({ path, genesis })
+      .finally(() => auditor.close());
+    const [first] = findings;
+    if (first !== undefined)
+      throw drillFailed(
+        `the restored directory is ${verdict}: ${first.code}, ${first.where}: ${first.detail}`,
+      );
+    note(
+      `the restored directory is intact: ${records.records} records, ${records.certificates} certificates verified`,
+    );
+  });
+}

@@ -1,0 +1,123 @@
+/**
+ * The drill of the loss of a site. No order can cut a site off, and none should: a person does it, by its power or its network. This
+ * watches, by what the leader says, that it is really gone, that the others certify without it, and that it comes back.
+ */
+
+import type { Connection, Connected } from '../operator/connection.js';
+import { LogReader } from '../operator/log-reader.js';
+import { readCertificateRecord } from '../verify/log/audit-records.js';
+import type { GetStatusResponse__Output as Status } from '../wire/gen/taa/v1/GetStatusResponse.js';
+import { sitesAs, surroundingOf } from '../operator/register/entry-names.js';
+import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+
+/** A site that is cut off does not refuse; it is silent. */
+const ANSWER_MS = 3_000;
+
+interface Look {
+  readonly leader: Status;
+  readonly answers: readonly Status[];
+}
+
+/** Null while nobody leads. A leader that is cut off believes for a moment that it still does, in an older term. */
+async function look(connection: Connection): Promise<Look | null> {
+  const all = await connection.callAll('GetStatus', {}, ANSWER_MS);
+  const answers = all.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const term = Math.max(...answers.map((status) => Number(status.term)));
+  const leader = answers.find((status) => status.leader === status.node && Number(status.term) === term);
+  return leader === undefined ? null : { leader, answers };
+}
+
+const membersAt = ({ nodes }: Status, site: string): Status['nodes'] =>
+  nodes.filter((node) => node.inForce && node.site === site);
+
+const isGone = ({ leader }: Look, site: string): boolean =>
+  leader.site !== site && membersAt(leader, site).every(({ recentlyActive }) => !recentlyActive);
+
+const isThere = ({ leader, answers }: Look, site: string): boolean =>
+  membersAt(leader, site).every(
+    ({ node, recentlyActive }) =>
+      recentlyActive && answers.some((own) => own.node === node && own.impairments.length === 0),
+  );
+
+export async function siteLossDrill(connected: Connected, named: string, withinMs: number): Promise<Drill> {
+  const refused = (why: string): CliError =>
+    new CliError(exitCodes.failed, 'DRILL_REFUSED', `${why}; see taactl status`);
+  const surrounding = await surroundingOf(connected);
+  const sites = sitesAs([named], surrounding, false);
+  if ('fault' in sites)
+    throw usageError(`there is no site ${named}; the sites are ${surrounding.sites.join(', ')}`);
+  const [site = named] = sites;
+  const before = await look(connected.connection);
+  if (before === null) throw refused('no node of --endpoints leads');
+  if (before.leader.criticalSites.includes(site)) throw refused(`the loss of ${site} would stop the service`);
+  if (!isThere(before, site)) throw refused(`a node at ${site} is not well, or is not among --endpoints`);
+  const hold = async (holding: Holding): Promise<void> => {
+    holding.note(`${before.leader.node} leads, in term ${before.leader.term}`);
+    holding.ask(`Cut ${site} off now, by its power or its network.`);
+    try {
+      await goOnWithout(holding, site, withinMs);
+    } finally {
+      holding.ask(`Bring ${site} back now.`);
+    }
+    await comeBack(holding, site, withinMs);
+  };
+  return { kind: 'drill-site-loss', title: `Loss of the site ${site}`, sites: [site], hold };
+}
+
+async function goOnWithout(
+  { connection, note, until }: Holding,
+  site: string,
+  withinMs: number,
+): Promise<void> {
+  const { leader } = await until(`the others to lead without ${site}`, withinMs, async () => {
+    const seen = await look(connection);
+    // A leader that has just been elected has not heard everybody yet: the site must not answer here either.
+    const isSilent = seen?.answers.every((own) => own.site !== site || own.leader !== seen.leader.node);
+    return seen !== null && isSilent === true && isGone(seen, site) ? seen : null;
+  });
+  note(`${site} is gone; ${leader.node} leads, in term ${leader.term}, at ${leader.logSize} records`);
+  const took = stopwatch();
+  await connection.askNewest();
+  const reader = new LogReader(connection);
+  const start = Number(leader.logSize);
+  const { index } = await until(
+    `a certificate without ${site}; is a TSA being audited?`,
+    withinMs,
+    async () => {
+      const seen = await look(connection);
+      if (seen === null) return null;
+      if (!isGone(seen, site))
+        throw drillFailed(`${site} came back before a certificate was issued without it`);
+      const end = Number(seen.leader.publishedSize);
+      const [newest] = await reader.find({
+        filter: { type: 'certificate' },
+        start,
+        end,
+        limit: 1,
+        newest: true,
+      });
+      return newest !== undefined && (readCertificateRecord(newest.leaf)?.measurement ?? 0) >= start
+        ? newest
+        : null;
+    },
+  );
+  note(`a TSA was measured, certified and published without ${site} (leaf ${index}), within ${took()}`);
+}
+
+async function comeBack({ connection, note, until }: Holding, site: string, withinMs: number): Promise<void> {
+  const took = stopwatch();
+  const missed = await until(
+    'a leader',
+    withinMs,
+    async () => (await look(connection))?.leader.commitIndex ?? null,
+  );
+  await until(`${site} to be well again`, withinMs, async () => {
+    const seen = await look(connection);
+    if (seen === null || !isThere(seen, site)) return null;
+    return (
+      membersAt(seen.leader, site).every(({ matchIndex }) => Number(matchIndex) >= Number(missed)) || null
+    );
+  });
+  note(`${site} is back, has what it missed, and is well, ${took()} after it was asked for`);
+}

@@ -1,0 +1,128 @@
+/**
+ * The drill of a stop. A device is stopped without notice, signs that it has stopped, is released, and passes an audit again: first by a
+ * stop order, then by an emergency stop of its service.
+ */
+
+import type { Order } from '../authority/orders/index.js';
+import { LogReader } from '../operator/log-reader.js';
+import { recordOf } from '../verify/log/audit-records.js';
+import { deviceNamed } from '../operator/device-lookup.js';
+import { entryNumbered } from '../operator/register/entries.js';
+import type { Connected } from '../operator/connection.js';
+import { CliError, exitCodes } from '../operator/errors.js';
+import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+
+const reason = 'drill';
+
+/** A way to stop a device. */
+interface Way {
+  readonly name: string;
+  readonly stop: Order;
+  /** @param stop the leaf of that order */
+  readonly release: (stop: number) => Order;
+  /** What a person does if the drill cannot. */
+  readonly byHand: string;
+}
+
+const waysToStop = (device: string): readonly Way[] => [
+  {
+    name: 'stop order',
+    stop: { command: 'stopClient', device, reason },
+    release: () => ({ command: 'releaseClient', device, reason }),
+    byHand: `taactl client show ${device}, and taactl client release`,
+  },
+  {
+    name: 'emergency stop',
+    stop: {
+      command: 'suspendService',
+      scope: { of: 'device', name: device },
+      from: null,
+      until: null,
+      reason,
+    },
+    release: (service) => ({ command: 'resumeService', service, reason }),
+    byHand: 'taactl service list, and taactl service resume',
+  },
+];
+
+export async function stopDrill(connected: Connected, name: string, withinMs: number): Promise<Drill> {
+  if (connected.credentials.identity.role !== 'admin')
+    throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
+  const { device, stopped } = await deviceNamed(connected, name);
+  if (stopped)
+    throw new CliError(
+      exitCodes.failed,
+      'DRILL_REFUSED',
+      `${name} is stopped already; name a device that issues`,
+    );
+  const hold = async (holding: Holding): Promise<void> => {
+    for (const way of waysToStop(device)) await stopAndRelease({ ...holding, device, way, withinMs });
+  };
+  return { kind: 'drill-stop', title: `Stop of the device ${device}`, sites: [], hold };
+}
+
+interface Stopping extends Holding {
+  readonly device: string;
+  readonly way: Way;
+  readonly withinMs: number;
+}
+
+/** An order whose answer is lost may have taken effect, or not. */
+const inDoubt =
+  ({ note, way }: Stopping) =>
+  (error: unknown): never => {
+    note(`THE DEVICE MAY BE STOPPED: ${way.byHand}`);
+    throw error;
+  };
+
+async function stopAndRelease(stopping: Stopping): Promise<void> {
+  const { connection, note, order, until, device, way, withinMs } = stopping;
+  if (stopping.interruption().aborted) throw drillFailed(`interrupted before the ${way.name}`);
+  const took = stopwatch();
+  const { leaf: stop } = await order(way.stop).catch(inDoubt(stopping));
+  note(`the ${way.name} is on record (leaf ${stop})`);
+  const reader = new LogReader(connection);
+  const first = async (type: string, start: number) => {
+    const question = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
+    return (await reader.find(question))[0]?.index ?? null;
+  };
+  let isReleased: boolean;
+  try {
+    const leaf = await until('the device to acknowledge its stop', withinMs, () =>
+      first('stopAcknowledgement', stop),
+    );
+    note(`the device has signed that it stopped (leaf ${leaf}), within ${took()}`);
+  } finally {
+    isReleased = await release(stopping, stop);
+  }
+  const released = await until('the release', withinMs, () => first('stopRelease', stop));
+  note(`the device is released (leaf ${released})`);
+  if (!isReleased) await closeIncident(stopping, stop);
+  const passing = stopwatch();
+  const leaf = await until('a certificate after the release', withinMs, () => first('certificate', released));
+  note(`the device passed an audit again (leaf ${leaf}), within ${passing()}`);
+}
+
+/** @returns false while it waits for approvals */
+async function release(stopping: Stopping, stop: number): Promise<boolean> {
+  const { note, order, way } = stopping;
+  const { waiting } = await order(way.release(stop)).catch(inDoubt(stopping));
+  if (waiting === null) await closeIncident(stopping, stop);
+  else note('THE DEVICE STAYS STOPPED until that is approved');
+  return waiting === null;
+}
+
+/** That which the stop has opened, if any. */
+async function closeIncident(holding: Holding, stop: number): Promise<void> {
+  const { connection, note, order } = holding;
+  const reader = new LogReader(connection);
+  const question = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
+  const [found] = await reader.find({ ...question, end: await reader.size() });
+  const record = found === undefined ? null : recordOf(found.leaf);
+  const number = record?.get('because') === stop ? record.get('entry') : null;
+  if (typeof number !== 'number') return;
+  const { kind, changed: after, closed } = await entryNumbered(holding, number);
+  if (closed === null)
+    await order({ command: 'closeEntry', entry: number, kind, after, outcome: 'done', reason });
+  note(`the stop opened incident ${number}, which is over`);
+}

@@ -1,0 +1,53 @@
+/** What the nodes answer about themselves and their devices. */
+
+import { createHash } from 'node:crypto';
+import { RpcError } from '../wire/rpc-error.js';
+import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
+import type { Connection, Connected } from './connection.js';
+import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
+
+const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
+
+/** `RAFT_ROLE_PRE_CANDIDATE` → `preCandidate`; an unspecified value is null. */
+export function word(name: string): string | null {
+  const prefix = prefixes.find((candidate) => name.startsWith(candidate));
+  if (prefix === undefined) return name;
+  const bare = name.slice(prefix.length);
+  if (bare === 'UNSPECIFIED') return null;
+  return bare.toLowerCase().replace(/_([a-z])/g, (_match, letter: string) => letter.toUpperCase());
+}
+
+/** Of a public key, as `openssl pkey -pubin -outform DER | sha256sum` says it. */
+export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
+
+export type NodeAnswer<T> = { readonly node: string } & (
+  { readonly value: T } | { readonly error: RpcError }
+);
+
+/** Every node's status. @throws RpcError of the last node when none answers */
+export async function statusOfAll(connection: Connection): Promise<readonly StatusAnswer[]> {
+  const answers = await connection.callAll('GetStatus', {});
+  const last = answers.at(-1);
+  if (last !== undefined && 'error' in last && answers.every((answer) => 'error' in answer)) throw last.error;
+  return answers;
+}
+
+export type StatusAnswer = NodeAnswer<GetStatusResponse__Output>;
+
+/** The leader's view, or else that of the first node that answered. */
+export function bestView(answers: readonly StatusAnswer[]): GetStatusResponse__Output | undefined {
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  return views.find(leads) ?? views[0];
+}
+
+export const leads = ({ role }: GetStatusResponse__Output): boolean => word(role) === 'leader';
+
+/** @param device its id; empty: all. What a person typed goes through `deviceNamed` */
+export async function clientsOf(
+  { connection }: Connected,
+  device: string,
+): Promise<readonly Client__Output[]> {
+  await connection.askNewest();
+  const { value } = await connection.call('ListClients', { device });
+  return value.clients;
+}

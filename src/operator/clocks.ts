@@ -1,0 +1,37 @@
+/** What the nodes answer about their clocks and their lists of leap seconds. */
+
+import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
+import type { LeapStatus__Output } from '../wire/gen/taa/v1/LeapStatus.js';
+import type { Connected } from './connection.js';
+import type { NodeAnswer } from './answers.js';
+
+export type ClockAnswer = NodeAnswer<GetClockResponse__Output>;
+
+export const askAll = ({ connection }: Connected): Promise<readonly ClockAnswer[]> =>
+  connection.callAll('GetClock', {});
+
+/** What a node knows about leap seconds. */
+export type NodeLeap = LeapStatus__Output & { readonly node: string };
+
+/** From the nodes that answer: a silent one must not prevent an order. */
+export async function leapOfNodes(connected: Connected): Promise<readonly NodeLeap[]> {
+  return (await askAll(connected)).flatMap((answer) =>
+    'value' in answer && answer.value.leapStatus !== null
+      ? [{ ...answer.value.leapStatus, node: answer.node }]
+      : [],
+  );
+}
+
+/** Half of the interval that contains the true time; null while the clock does not know the time. */
+export const boundOf = ({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null =>
+  now === null || now.bestTaiNs === '0'
+    ? null
+    : (BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs) + 1n) / 2n;
+
+/** From the clocks that answer and know the time. */
+export async function boundsOfClocks(connected: Connected): Promise<readonly bigint[]> {
+  const bounds = (await askAll(connected)).map((answer) =>
+    'value' in answer ? boundOf(answer.value) : null,
+  );
+  return bounds.filter((bound) => bound !== null);
+}

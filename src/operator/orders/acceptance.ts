@@ -1,0 +1,48 @@
+/** Asks a node whether the cluster would accept an order. */
+
+import type { Order } from '../../authority/orders/index.js';
+import type { Connection } from '../connection.js';
+import { statementFor, type Details } from '../ordering.js';
+import type { CheckOrderResponse__Output } from '../../wire/gen/taa/v1/CheckOrderResponse.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { CliError, exitCodes } from '../errors.js';
+
+export type Check = CheckOrderResponse__Output;
+
+/** Null if the node runs a program that cannot check orders. */
+export async function checkStatement(
+  connection: Connection,
+  statement: Uint8Array,
+  body: Uint8Array = new Uint8Array(0),
+): Promise<Check | null> {
+  try {
+    return (await connection.call('CheckOrder', { statement, body })).value;
+  } catch (error) {
+    if (RpcError.from(error).reason === 'METHOD_UNKNOWN') return null;
+    throw error;
+  }
+}
+
+export const checkOrder = async (
+  connection: Connection,
+  order: Order,
+  details: Details | null,
+): Promise<Check | null> =>
+  checkStatement(connection, (await statementFor(connection, order)).statement, details?.bytes);
+
+/** Null if the order would be accepted, or was not checked. */
+export const refusalText = (check: Check | null): string | null =>
+  check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
+
+/** A cluster with an older state machine could not read the order; this says why. */
+export async function requireVersion(connection: Connection, order: Order): Promise<void> {
+  const { versionFor } = await import('../../authority/orders/index.js');
+  const needed = versionFor(order);
+  const { value } = await connection.call('GetStatus', {});
+  if (value.stateMachineVersion >= needed) return;
+  throw new CliError(
+    exitCodes.failed,
+    'STATE_MACHINE_OLDER',
+    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
+  );
+}

@@ -1,0 +1,41 @@
+/** The people of a cluster, and who of them can approve an order. */
+
+import { canApprove } from '../../authority/approval/approvals.js';
+import type { Approval, Approvals } from '../../authority/model.js';
+import type { Connection } from '../connection.js';
+import type { Role } from '../../verify/identity.js';
+import type { People } from '../../verify/members/people.js';
+
+export const peopleOf = async (connection: Connection): Promise<People> =>
+  (await connection.call('ListPeople', {})).value.people.map(
+    ({ name, role, spki, suspended, unconfirmed }) => ({
+      name,
+      role: role as Role,
+      spki,
+      suspended,
+      formerKeys: [],
+      ...(unconfirmed ? { unconfirmed } : {}),
+    }),
+  );
+
+export const approvalsOf = async (connection: Connection): Promise<Approvals> =>
+  Object.fromEntries(
+    (await connection.call('GetPolicy', {})).value.approvals.map(({ orders, signatures, roles }) => [
+      orders,
+      { signatures, roles: roles as unknown as Approval['roles'] },
+    ]),
+  );
+
+/**
+ * Whether orders go on, whichever one of those who approve them is missing. Where everybody is needed, the loss of one key ends such
+ * orders for good: it takes one of them to replace that key.
+ */
+export const hasSpareApprover = (people: People, approvals: Approvals): boolean =>
+  people
+    .filter(({ role, suspended }) => !suspended && approvals.permits?.roles.some((able) => able === role))
+    .every((person) =>
+      canApprove(
+        people.filter((other) => other !== person),
+        approvals,
+      ),
+    );

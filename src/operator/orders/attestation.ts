@@ -1,0 +1,30 @@
+/**
+ * What the next change of the members waits for. The last one must be attested by a checkpoint first, and until then the newest checkpoint
+ * still names the former members: after a recovery, nodes that must never run again.
+ */
+
+import { bestView, leads, type StatusAnswer, word } from '../answers.js';
+
+/** States in which a clock serves time, and its node can sign the time of a checkpoint. */
+const serving: readonly unknown[] = ['synchronised', 'holdover'];
+
+/** @returns a sentence; null if the last change is attested, or if nobody can say */
+export function awaitedAttestation(answers: readonly StatusAnswer[]): string | null {
+  const view = bestView(answers);
+  // An addition that is not in force yet may be taken back.
+  if (view === undefined || view.membershipAttested || view.membershipPending) return null;
+  const first = 'a checkpoint must attest the last change of the members before the next one';
+  const members = view.nodes.filter(({ inForce }) => inForce);
+  const clocks = members.flatMap(({ node, kind }) => {
+    const answer = answers.find((each) => each.node === node);
+    if (kind !== 'full' || answer === undefined || !('value' in answer)) return [];
+    const state = word(answer.value.clockState);
+    return serving.includes(state) ? [] : [`${node} (${state ?? 'unknown'})`];
+  });
+  if (clocks.length > 0)
+    return `${first}: wait for the clock of ${clocks.join(' and ')}; taactl clock status says how long`;
+  const down = leads(view) ? members.filter(({ recentlyActive }) => !recentlyActive) : [];
+  return down.length > 0
+    ? `${first}, and may need ${down.map(({ node }) => node).join(' and ')} for it: start what does not run`
+    : `${first}, which takes some seconds; order it again then`;
+}

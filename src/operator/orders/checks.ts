@@ -1,0 +1,54 @@
+/**
+ * What an order would stop. Its own command looks before somebody gives it; whoever approves it days later looks again, because then the
+ * order is carried out, or is refused and gone.
+ */
+
+import type { Order } from '../../authority/orders/index.js';
+import type { Fields } from './text.js';
+import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
+import type { Connected } from '../connection.js';
+import { lookAhead } from './membership-checks.js';
+import { leapOfNodes } from '../clocks.js';
+import { besideLists, leapChanges, stoppedBy } from './leap-checks.js';
+
+/**
+ * @param file that belongs to the order; null if there is none, or nobody has it
+ * @param isForced whoever approves it accepts that certificates stop
+ * @returns consequences that do not forbid it
+ * @throws CliError
+ */
+export async function consequencesOf(
+  connected: Connected,
+  warn: (text: string) => void,
+  order: Order,
+  file: Uint8Array | null,
+  isForced: boolean,
+): Promise<Fields> {
+  switch (order.command) {
+    case 'addNode':
+    case 'removeNode':
+    case 'replaceNode':
+    case 'promoteNode':
+      await lookAhead(connected.connection, warn, order, isForced);
+      return [];
+    case 'setClusterPolicy':
+      await requireHarmless(connected, order.change);
+      return [];
+    case 'setDevicePolicy':
+      await requireHarmlessFor(connected, order.device, order.policy);
+      return [];
+    case 'registerClient':
+      await requireHarmlessFor(connected, null, order.policy);
+      return [];
+    case 'enterLeap':
+      return besideLists(order.midnight, leapChanges[order.change], await leapOfNodes(connected));
+    case 'approveLeapTable': {
+      if (file === null) return [];
+      const { parseLeapTable } = await import('../../time/leap-table.js');
+      const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
+      return stoppedBy(hash, await leapOfNodes(connected), isForced);
+    }
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,62 @@
+/** What an order about a device would change, each value before and after. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { Connection } from '../connection.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import type { Change } from './changes.js';
+import { formatNs } from '../../time/length-text.js';
+import { fingerprintOf } from '../answers.js';
+
+export async function deviceChanges(connection: Connection, order: Order): Promise<readonly Change[]> {
+  if (order.command === 'registerClient')
+    return [{ what: 'device', from: null, to: `${order.identity} of ${order.subscriber}` }];
+  if (!('device' in order)) return [];
+  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const client = clients.find(({ device }) => device === order.device);
+  if (client === undefined) return [{ what: `device ${order.device}`, from: 'not registered', to: null }];
+  const state = (to: string | null) => [{ what: 'state', from: client.stopped ? 'stopped' : 'active', to }];
+  switch (order.command) {
+    case 'stopClient':
+      return state('stopped');
+    case 'releaseClient':
+      return state('active');
+    case 'deregisterClient':
+      return state(null);
+    case 'addCredential':
+    case 'restoreCredential':
+      return [keyChange(client, order.spki, 'in use')];
+    case 'suspendCredential':
+      return [keyChange(client, order.spki, 'suspended')];
+    case 'revokeCredential':
+      return [keyChange(client, order.spki, 'compromised')];
+    case 'setDevicePolicy':
+      return policyChanges(connection, client, order.policy);
+    default:
+      return [];
+  }
+}
+
+function keyChange({ keys }: Client__Output, spki: Uint8Array, to: string): Change {
+  const key = keys.find((each) => equalBytes(each.spki, spki));
+  const from =
+    key === undefined ? null : key.compromised ? 'compromised' : key.suspended ? 'suspended' : 'in use';
+  return { what: `key ${fingerprintOf(spki).slice(0, 16)}`, from, to };
+}
+
+const lengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'] as const;
+
+/** An exception that the order does not repeat ends, which is easily overlooked. */
+async function policyChanges(
+  connection: Connection,
+  { policy: now }: Client__Output,
+  exceptions: Order<'setDevicePolicy'>['policy'],
+): Promise<readonly Change[]> {
+  const { audit: usual } = (await connection.call('GetPolicy', {})).value;
+  if (now === null || usual === null) return [];
+  return lengths.flatMap((what) => {
+    const from = BigInt(now[`${what}Ns`]);
+    const to = exceptions[what] ?? BigInt(usual[`${what}Ns`]);
+    return from === to ? [] : [{ what, from: formatNs(from), to: formatNs(to) }];
+  });
+}

@@ -1,0 +1,68 @@
+/** What an order about leap seconds would do to the clocks of the nodes. */
+
+import { posixLabel } from '../../base/calendar.js';
+import { usageError } from '../errors.js';
+import type { NodeLeap } from '../clocks.js';
+
+export const day = (posix: string | undefined): string =>
+  posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
+
+/**
+ * A node with another list than the approved one stops measuring and issuing at once.
+ * @param mayStopAll the operator confirmed it
+ * @throws CliError usage when no node has it: an older list cannot be approved again
+ */
+export function stoppedBy(
+  approved: string,
+  nodes: readonly NodeLeap[],
+  mayStopAll = false,
+): readonly (readonly [string, string])[] {
+  const others = nodes.filter(({ tableHash }) => tableHash !== approved).map(({ node }) => node);
+  if (others.length === 0) return [];
+  if (others.length === nodes.length && !mayStopAll) {
+    throw usageError(
+      `--file: no node has this list (clock.leapSeconds), so that all would stop issuing: ${others.join(', ')}; install it first, then approve it`,
+    );
+  }
+  return [
+    [
+      'NOT ISSUING',
+      `${others.join(', ')}, from now on until this list is installed there (clock.leapSeconds)`,
+    ],
+  ];
+}
+
+export const changes = { insert: 1, remove: -1, none: 0 } as const;
+/** By the number in an order. */
+export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
+
+/**
+ * The consequences of an entry if the nodes' lists cover the same midnight.
+ * @throws CliError usage for a past month that a list covers: the entry could not settle anything any more
+ */
+export function besideLists(
+  midnight: bigint,
+  change: keyof typeof changes,
+  nodes: readonly NodeLeap[],
+): readonly (readonly [string, string])[] {
+  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
+  if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
+    throw usageError(
+      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a month to come`,
+    );
+  }
+  const follows = 'nothing is issued from an hour before that midnight until they agree';
+  const other = covering.find(
+    ({ midnightPosixS, list }) => BigInt(midnightPosixS) === midnight && list !== change,
+  );
+  if (other !== undefined) {
+    return [
+      [
+        'CONTRADICTION',
+        `the list says ${other.list}: ${follows}; to take this back, enter --change ${other.list}`,
+      ],
+    ];
+  }
+  const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
+  return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
+}

@@ -1,0 +1,84 @@
+/** Whether the cluster can go on after a change of its members. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Connection } from '../connection.js';
+import type { MembershipOrder } from '../../verify/members/membership-orders.js';
+import { awaitedAttestation } from './attestation.js';
+import { CliError, exitCodes } from '../errors.js';
+import { bestView, leads, statusOfAll, type StatusAnswer } from '../answers.js';
+
+/** An election takes less, unless a majority is down. */
+const ELECTION_MS = 5_000;
+const ASK_AGAIN_MS = 500;
+
+/**
+ * Tells the consequences of an order before it is committed.
+ * @param isForced undefined for a command that cannot be forced
+ * @throws CliError if it would stop certificates and is not forced
+ */
+export async function lookAhead(
+  connection: Connection,
+  warn: (text: string) => void,
+  act: MembershipOrder,
+  isForced: boolean | undefined,
+): Promise<void> {
+  const { changeBy, fragilityAfter, missingToAttest } = await import('../fragility.js');
+  const answers = await (isForced === true ? statusOfAll(connection) : ledAnswers(connection, isForced));
+  const awaited = awaitedAttestation(answers);
+  if (awaited !== null) throw new CliError(exitCodes.failed, 'CHANGE_IN_PROGRESS', awaited);
+  const change = await changeBy(connection, act);
+  if (change === null) return;
+  const active = isForced === true ? null : activeMembers(answers);
+  if (active === null && isForced !== true)
+    warn(
+      'the leader did not answer, so nobody said whether enough members run to sign this change; taactl node list',
+    );
+  const missing = active === null ? null : missingToAttest(change, active);
+  if (missing !== null) {
+    throw new CliError(
+      exitCodes.failed,
+      'TOO_FEW_SIGN',
+      `no certificate would be issued until ${missing} is back, whose signature this change needs; bring it back first, ` +
+        `or replace it before the others${isForced === undefined ? '' : '; --force orders it all the same'}`,
+    );
+  }
+  // Two voters tolerate no failure at all.
+  const fragility = fragilityAfter(change);
+  if (fragility !== null) warn(`once this is in force, ${fragility}`);
+}
+
+/**
+ * The nodes' answers with that of the leader, who alone knows who is down. Followers may name one that has just died. If somebody leads
+ * who is not among the endpoints or does not answer us, theirs are all that there is.
+ * @throws CliError if nobody leads after some seconds
+ */
+async function ledAnswers(
+  connection: Connection,
+  isForced: boolean | undefined,
+): Promise<readonly StatusAnswer[]> {
+  const deadline = performance.now() + ELECTION_MS;
+  for (;;) {
+    const answers = await statusOfAll(connection);
+    const view = bestView(answers);
+    const isAsked = connection.nodes.some(({ endpoint }) => endpoint.node === view?.leader);
+    const isOver = performance.now() >= deadline;
+    if (view === undefined || leads(view) || (view.leader !== '' && (isOver || !isAsked))) return answers;
+    if (isOver)
+      throw new CliError(
+        exitCodes.notReachable,
+        'NO_QUORUM',
+        'nobody leads, so that nobody knows which members are down and whether this change would stop certificates; ' +
+          `taactl status says who does not answer${isForced === undefined ? '' : '; --force orders it all the same'}`,
+      );
+    await delay(ASK_AGAIN_MS);
+  }
+}
+
+/** Null if the leader did not answer: only the leader knows who is down. */
+function activeMembers(answers: readonly StatusAnswer[]): readonly string[] | null {
+  const view = bestView(answers);
+  if (view === undefined || !leads(view)) return null;
+  return view.nodes.flatMap(({ node, recentlyActive }) =>
+    recentlyActive || node === view.node ? [node] : [],
+  );
+}

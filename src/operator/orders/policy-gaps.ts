@@ -1,0 +1,156 @@
+/** Finds what a policy would stop before it is signed: the cluster accepts every policy that is consistent in itself. */
+
+import type { AuditPolicy } from '../../authority/model.js';
+import type { PolicyChange } from '../../authority/policy.js';
+import type { DurNs } from '../../time/types.js';
+import { auditPolicyFromProto } from '../../wire/common-mapping.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import { deviceNamed } from '../device-lookup.js';
+import type { Connected } from '../connection.js';
+import { usageError } from '../errors.js';
+import { formatNs } from '../../time/length-text.js';
+import { formatSpan } from '../time-text.js';
+import { clientsOf, word } from '../answers.js';
+import { boundsOfClocks } from '../clocks.js';
+
+/** @throws CliError usage for a change that would stop TSAs or most clocks */
+export async function requireHarmless(connected: Connected, { audit, taaStop }: PolicyChange): Promise<void> {
+  const isAboutTime = (audit.interval ?? audit.lease ?? audit.certificateLife) !== undefined;
+  const clients = isAboutTime || audit.limit !== undefined ? await clientsOf(connected, '') : [];
+  if (isAboutTime) {
+    const present = await presentAudits(connected);
+    requireNoGaps('TSAs', { ...present, ...audit }, present.interval);
+    for (const { device, policy, ownPolicy } of clients) {
+      const own = auditPolicyFromProto(device, policy);
+      const kept = differences(own, present, ownPolicy);
+      requireNoGaps(device, { ...present, ...audit, ...kept }, own.interval);
+    }
+  }
+  if (audit.limit !== undefined) {
+    const followers = clients.filter(({ ownPolicy }) => !ownPolicy.includes('limit'));
+    requireOffsetsWithin(
+      audit.limit,
+      followers.flatMap((client) => offsetOf(client) ?? []),
+    );
+  }
+  if (taaStop !== undefined) requireClocksWithin(taaStop, await boundsOfClocks(connected));
+}
+
+/**
+ * The exceptions that a device keeps after a change of the cluster policy.
+ * @param named its exceptions, also those that equal the cluster policy now; an older node does not name them
+ */
+const differences = (
+  own: AuditPolicy,
+  cluster: AuditPolicy,
+  named: readonly string[],
+): Partial<AuditPolicy> =>
+  Object.fromEntries(
+    Object.entries(own).filter(
+      ([key, value]) => named.includes(key) || value !== cluster[key as keyof AuditPolicy],
+    ),
+  );
+
+/**
+ * @param device null for one that is about to be registered
+ * @param differs its exceptions; the rest follows the cluster policy
+ * @throws CliError usage
+ */
+export async function requireHarmlessFor(
+  connected: Connected,
+  device: string | null,
+  differs: Partial<AuditPolicy>,
+): Promise<void> {
+  const policy = { ...(await presentAudits(connected)), ...differs };
+  const client = device === null ? null : await deviceNamed(connected, device);
+  const followed = client === null ? policy : auditPolicyFromProto('policy', client.policy);
+  requireNoGaps(device ?? 'this TSA', policy, followed.interval);
+  const offset = client === null ? null : offsetOf(client);
+  // Who is too far off already is not kept from a policy that asks for less.
+  if (offset !== null && offset > policy.limit && policy.limit < followed.limit) {
+    throw usageError(
+      `limit: with ±${formatNs(policy.limit)}, ${device ?? ''} would not pass its next audit: by its last one it may be off by up to ±${formatNs(offset)}; give more than that, or have its clock corrected first (taactl client show)`,
+    );
+  }
+}
+
+/** The largest possible offset from UTC(NICT) of a TSA that passed its last audit; null for others. */
+const offsetOf = ({
+  lastVerdict,
+  lastLowNs,
+  lastHighNs,
+}: Pick<Client__Output, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
+  word(lastVerdict) === 'pass' ? widest([-BigInt(lastLowNs), BigInt(lastHighNs)]) : null;
+
+/** How the cluster audits devices without exceptions. */
+async function presentAudits({ connection }: Connected): Promise<AuditPolicy> {
+  const { value } = await connection.call('GetPolicy', {});
+  return auditPolicyFromProto('audit', value.audit);
+}
+
+/**
+ * Each audit must come before the last one loses its effect. A lease of zero permits nothing, on purpose.
+ *
+ * @param who the TSAs concerned, for the message
+ * @param followed the interval that a connected TSA uses: it learns a new one only with its next session
+ * @throws CliError usage
+ */
+export function requireNoGaps(
+  who: string,
+  { interval, lease, certificateLife }: Pick<AuditPolicy, 'interval' | 'lease' | 'certificateLife'>,
+  followed: DurNs = interval,
+): void {
+  if (lease === 0n) return;
+  const every = formatSpan(interval);
+  if (interval >= lease) {
+    throw usageError(
+      `with an audit every ${every} and a lease of ${formatSpan(lease)}, ${who} could not issue until the next audit (LEASE_EXPIRED); give a lease of three intervals, or a shorter interval`,
+    );
+  }
+  if (interval >= certificateLife) {
+    throw usageError(
+      `with an audit every ${every} and a certificateLife of ${formatSpan(certificateLife)}, certificates of ${who} would end before the next audit; give a longer certificateLife, or a shorter interval`,
+    );
+  }
+  if (lease > certificateLife) {
+    throw usageError(
+      `with a lease of ${formatSpan(lease)} and a certificateLife of ${formatSpan(certificateLife)}, ${who} could issue what no certificate covers; give a longer certificateLife, or a shorter lease`,
+    );
+  }
+  if (followed >= lease) {
+    throw usageError(
+      `${who} will ask for an audit every ${formatSpan(followed)} until the next session begins, and could not issue in between with a lease of ${formatSpan(lease)} (LEASE_EXPIRED); change the interval first, and the lease after new sessions`,
+    );
+  }
+}
+
+/**
+ * Without a majority of clocks nothing is measured or published.
+ *
+ * @param bounds of the clocks that know the time now
+ * @throws CliError usage
+ */
+export function requireClocksWithin(taaStop: DurNs, bounds: readonly bigint[]): void {
+  const beyond = bounds.filter((bound) => bound > taaStop);
+  if (beyond.length * 2 <= bounds.length) return;
+  throw usageError(
+    `taaStop: with ±${formatNs(taaStop)}, ${beyond.length} of ${bounds.length} clocks would stop at once (CLOCK_OUT_OF_TOLERANCE): their bounds reach ±${formatNs(widest(beyond))}; give more than that (taactl clock status)`,
+  );
+}
+
+/**
+ * 500us mistyped for 500ms would close nearly every TSA at its next audit.
+ *
+ * @param offsets the largest possible offsets from UTC(NICT) of the TSAs that passed their last audit
+ * @throws CliError usage
+ */
+export function requireOffsetsWithin(limit: DurNs, offsets: readonly bigint[]): void {
+  const beyond = offsets.filter((offset) => offset > limit);
+  if (beyond.length * 2 <= offsets.length) return;
+  throw usageError(
+    `audit.limit: with ±${formatNs(limit)}, ${beyond.length} of ${offsets.length} TSAs that passed their last audit would not pass the next one: they may be off by up to ±${formatNs(widest(beyond))}; give more than that, or have their clocks corrected first (taactl client list)`,
+  );
+}
+
+const widest = (lengths: readonly bigint[]): bigint =>
+  lengths.reduce((most, length) => (length > most ? length : most));

@@ -1,0 +1,119 @@
+/** An order as text for whoever is to sign it: every field of its statement, and what its attached file says. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { posixLabel } from '../../base/calendar.js';
+import { decode, type CborValue } from '../../base/cbor.js';
+import { hexOf } from '../../base/bytes.js';
+import { isMap } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { parseCertificate } from '../../base/x509.js';
+import { dayText } from '../../files/written-day.js';
+import { taiNs } from '../../time/types.js';
+import { formatSpan, utc } from '../time-text.js';
+
+export type Fields = readonly (readonly [name: string, value: string])[];
+
+const lengths = [
+  'limit',
+  'interval',
+  'maxDelay',
+  'certificateLife',
+  'lease',
+  'voidAfter',
+  'taaAlarm',
+  'taaStop',
+  'suspensionNotice',
+  'terminationNotice',
+];
+const instants = ['expires', 'from', 'until', 'since', 'expected', 'reported', 'retired'];
+/** Where they are said of an entry of the register. */
+const days = ['from', 'until', 'due'];
+const entryFields = ['entries', 'change'];
+
+/** By path, the envelope included: nothing that is signed stays unseen. */
+export function statementFields(statement: Uint8Array): Fields {
+  const fields = fieldsIn(decode(statement), []);
+  const ofOrder = fields.filter(([path]) => path[0] === 'body');
+  const command = fields.filter(([path]) => path[0] === 'command');
+  const envelope = fields.filter((field) => !ofOrder.includes(field) && !command.includes(field));
+  return [...command, ...ofOrder, ...envelope].map(([path, value]) => [
+    (path[0] === 'body' ? path.slice(1) : path).join('.').replace(/\bspki$/, 'key'),
+    value,
+  ]);
+}
+
+function fieldsIn(
+  value: CborValue,
+  path: readonly string[],
+): readonly (readonly [path: readonly string[], value: string])[] {
+  if (value === null) return [[path, '-']];
+  if (value instanceof Uint8Array) return [[path, bytesText(value)]];
+  if (typeof value === 'number' || typeof value === 'bigint') return [[path, numberText(value, path)]];
+  if (typeof value !== 'object') return [[path, String(value)]];
+  const inner = isMap(value)
+    ? [...value].flatMap(([key, item]) => fieldsIn(item, [...path, key]))
+    : value.flatMap((item, i) => fieldsIn(item, [...path, String(i + 1)]));
+  return inner.length === 0 ? [[path, 'none']] : inner;
+}
+
+function numberText(value: number | bigint, path: readonly string[]): string {
+  const name = path.at(-1) ?? '';
+  if (days.includes(name) && entryFields.includes(path[1] ?? '')) return dayText(Number(value));
+  if (lengths.includes(name)) return formatSpan(BigInt(value));
+  if (instants.includes(name)) return utc(taiNs(BigInt(value)));
+  return name === 'midnight' ? posixLabel(Number(value)) : String(value);
+}
+
+/** Keys are told apart by their SHA-256, as `taactl person list` and `client show` name them. */
+function bytesText(bytes: Uint8Array): string {
+  if (bytes.length <= 32) return hexOf(bytes);
+  const certificate = certificateIn(bytes);
+  if (certificate === null) return `SHA-256 ${hexOf(sha256(bytes))}`;
+  const { spki, notAfter, uris } = certificate;
+  const key = `key SHA-256 ${hexOf(sha256(spki))}`;
+  return `certificate of ${uris.join(', ') || '-'}, until ${posixLabel(notAfter)}, ${key}`;
+}
+
+function certificateIn(bytes: Uint8Array): ReturnType<typeof parseCertificate> | null {
+  try {
+    return parseCertificate(bytes);
+  } catch {
+    return null;
+  }
+}
+
+/** What is in the file that belongs to an order. */
+export async function fileFields(order: Order, file: Uint8Array): Promise<Fields> {
+  const size = ['attached file', `${file.length} bytes, SHA-256 ${hexOf(sha256(file))}`] as const;
+  if (order.command === 'approveLeapTable') {
+    const { parseLeapTable } = await import('../../time/leap-table.js');
+    const table = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
+    return [size, ['check word', table.hash], ['list ends', posixLabel(Number(table.expiresPosix))]];
+  }
+  if (order.command === 'registerUnits') {
+    const { decodeUnits } = await import('../../verify/moment/units.js');
+    const { unitOf } = await import('../units.js');
+    return [
+      size,
+      ...(decodeUnits(file) ?? [])
+        .map(unitOf)
+        .map(
+          (unit) =>
+            ['time-stamping unit', `${unit.subject}, until ${unit.until} (SHA-256 ${unit.sha256})`] as const,
+        ),
+    ];
+  }
+  if (order.command === 'setSubscriber') {
+    const { decodeDetails } = await import('../../authority/subscribers/details.js');
+    const details = decodeDetails(file);
+    if (details === null) return [size];
+    const contacts = details.contacts.map(({ way, address }) => [way, address] as const);
+    return [size, ['name', details.name], ['language', details.language], ...contacts];
+  }
+  if (order.command === 'sendNotice' || order.command === 'setNoticeText')
+    return [size, ...linesOf(Buffer.from(file).toString())];
+  return [size];
+}
+
+const linesOf = (text: string): Fields =>
+  text.split(/\r?\n/).map((line, i) => [i === 0 ? 'text' : '', line] as const);

@@ -1,0 +1,99 @@
+/** What somebody sees of a waiting order, and what they sign to approve or end it: the same in a terminal and in the console. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { changesOf, type Change } from './changes.js';
+import { consequencesOf } from './checks.js';
+import { fileFields, statementFields, type Fields } from './text.js';
+import { attachedTo, proposalAt, type Proposal } from './proposal.js';
+import { textsNamedBy } from '../register/steps.js';
+import type { Connected } from '../connection.js';
+import { wholeNumber, CliError, exitCodes } from '../errors.js';
+import { checkStatement, refusalText } from './acceptance.js';
+
+interface Seen {
+  readonly proposal: Proposal;
+  readonly statement: Fields;
+  readonly changes: readonly Change[];
+  readonly file: Uint8Array | null;
+  readonly attached: Fields;
+  /** Why the cluster would refuse it if it were approved now; null if it would not, or if the node cannot tell. */
+  readonly refusal: string | null;
+}
+
+export async function seen({ connection }: Connected, number: number): Promise<Seen> {
+  const proposal = await proposalAt(connection, wholeNumber('ORDER', number, 0));
+  const file = await attachedTo(connection, proposal.order);
+  const isMissing = file === null && 'details' in proposal.order && proposal.order.details !== null;
+  return {
+    proposal,
+    statement: statementFields(proposal.statement),
+    changes: await changesOf(connection, proposal.order),
+    file,
+    refusal: refusalText(await checkStatement(connection, proposal.statement)),
+    attached: isMissing
+      ? [['attached file', 'no node shows it; ask whoever gave the order']]
+      : file === null
+        ? await textsNamedBy(connection, proposal.order)
+        : await fileFields(proposal.order, file),
+  };
+}
+
+/** `expires` only limited the submission of the order. Beside the time until which it waits, it would read as a second deadline. */
+export const withoutExpiry = (statement: Fields): Fields => statement.filter(([name]) => name !== 'expires');
+
+export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields => [
+  ['given by', `${proposal.signer}, with the key SHA-256 ${proposal.signerKey}`],
+  ...withoutExpiry(statement),
+  ...attached,
+  ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
+];
+
+/** @throws CliError if it is not what the person has seen */
+function requireSeen({ leaf, sha256 }: Proposal, digest: string): void {
+  if (digest.toLowerCase() === sha256) return;
+  throw new CliError(
+    exitCodes.verificationFailed,
+    'OTHER_ORDER',
+    `--sha256 is not that of order ${leaf} as this node shows it; look again: taactl approval show ${leaf}`,
+  );
+}
+
+interface Vote {
+  readonly order: Order;
+  /** The order itself names the waiting one only by its hash. */
+  readonly notes: Fields;
+}
+
+const digestOf = ({ sha256 }: Proposal): Uint8Array => new Uint8Array(Buffer.from(sha256, 'hex'));
+
+/** @throws CliError if it is another order than was seen, or one that would stop certificates; RpcError in a dry run that would be refused */
+export async function approvalOf(
+  connected: Connected,
+  warn: (text: string) => void,
+  wanted: { readonly order: number; readonly sha256: string; readonly force: boolean },
+): Promise<Vote> {
+  await connected.connection.askNewest();
+  const found = await seen(connected, wanted.order);
+  const { proposal, file } = found;
+  requireSeen(proposal, wanted.sha256);
+  if (found.refusal !== null && connected.connection.isReadOnly)
+    throw new RpcError('COMMAND_REFUSED', found.refusal);
+  const consequences = await consequencesOf(connected, warn, proposal.order, file, wanted.force);
+  return {
+    order: { command: 'approveOrder', waiting: digestOf(proposal) },
+    notes: [...textOf(found), ...consequences],
+  };
+}
+
+export async function endingOf(
+  { connection }: Connected,
+  command: 'rejectOrder' | 'withdrawOrder',
+  { order, reason }: { readonly order: number; readonly reason: string },
+): Promise<Vote> {
+  const proposal = await proposalAt(connection, wholeNumber('ORDER', order, 0));
+  return {
+    order: { command, waiting: digestOf(proposal), reason },
+    notes: [['ended', `${proposal.order.command}, given by ${proposal.signer}`]],
+  };
+}

@@ -1,0 +1,63 @@
+/** What everybody may know of what the nodes answered: sites and their states, and nothing about a TSA or a subscriber. */
+
+import type { PublicStatus, ServiceState, SiteState } from '../public/status.js';
+import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
+import { NS_PER_S, taiNs } from '../time/types.js';
+import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetStatusResponse.js';
+import type { Interruption__Output as Interruption } from '../wire/gen/taa/v1/Interruption.js';
+
+export interface Heard {
+  /** In force. */
+  readonly members: readonly { readonly node: string; readonly site: string; readonly kind: string }[];
+  /** Of those that answered. */
+  readonly views: readonly Pick<View, 'node' | 'impairments'>[];
+  readonly interruptions: readonly Interruption[];
+}
+
+/** A site is as well as its best node. */
+const bestFirst: readonly SiteState[] = ['measuring', 'supporting', 'interrupted', 'impaired', 'silent'];
+
+const secondsOf = (tai: string): number =>
+  Number(posixNsFromTai(taiNs(BigInt(tai)), builtinLeapTable) / NS_PER_S);
+
+export function publicStatusOf(heard: Heard): Pick<PublicStatus, 'service' | 'sites' | 'interruptions'> {
+  const general = heard.interruptions.filter(({ scope }) => scope === 'all' || scope === 'site');
+  const begun = general.filter(({ inForce }) => inForce);
+  const stateOf = ({ node, site, kind }: Heard['members'][number]): SiteState => {
+    if (begun.some(({ scope, name }) => scope === 'all' || name === site)) return 'interrupted';
+    const view = heard.views.find((one) => one.node === node);
+    if (view === undefined) return 'silent';
+    if (view.impairments.length > 0) return 'impaired';
+    return kind === 'full' ? 'measuring' : 'supporting';
+  };
+  const sites = [...new Set(heard.members.map(({ site }) => site))].sort().map((site) => {
+    const here = heard.members.filter((member) => member.site === site);
+    // A witness that is well does not stand in for a node that measures.
+    const full = here.filter(({ kind }) => kind === 'full');
+    const states = (full.length > 0 ? full : here).map(stateOf);
+    return { site, state: bestFirst.find((state) => states.includes(state)) ?? 'silent' };
+  });
+  return {
+    service:
+      heard.views.length === 0
+        ? 'unreachable'
+        : serviceOf(
+            sites.map(({ state }) => state),
+            begun,
+          ),
+    sites,
+    interruptions: general.map(({ scope, name, fromTaiNs, untilTaiNs, final }) => ({
+      site: scope === 'site' ? name : null,
+      from: secondsOf(fromTaiNs),
+      until: untilTaiNs === '0' ? null : secondsOf(untilTaiNs),
+      final,
+    })),
+  };
+}
+
+function serviceOf(sites: readonly SiteState[], begun: readonly Interruption[]): ServiceState {
+  const whole = begun.filter(({ scope }) => scope === 'all');
+  if (whole.length > 0) return whole.some(({ final }) => final) ? 'ended' : 'interrupted';
+  if (!sites.includes('measuring')) return 'impaired';
+  return sites.every((state) => state === 'measuring' || state === 'supporting') ? 'operating' : 'reduced';
+}

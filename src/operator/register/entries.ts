@@ -1,0 +1,135 @@
+/** Entries of the register as a node gives them: as the pure functions of src/register know them, with their texts. */
+
+import { drillDaysIn, type DrillDays } from '../../register/drills.js';
+import { type Entry, outcomes, readers } from '../../register/entry.js';
+import { entryKindNames } from '../../register/kinds.js';
+import { decodeTexts } from '../../register/texts.js';
+import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { Connected } from '../connection.js';
+import { CliError, exitCodes, usageError } from '../errors.js';
+
+export interface KnownEntry extends Entry {
+  readonly title: string;
+  readonly people: string;
+  readonly note: string;
+  /** Names of its documents, in their order; empty for one that is not known. */
+  readonly files: readonly string[];
+  readonly erased: readonly boolean[];
+  /** In bytes; 0 for one that the node does not have, or if its program is too old to say. */
+  readonly sizes: readonly number[];
+  readonly textsMissing: boolean;
+}
+
+/** Today, in days since 1970-01-01. */
+export const today = (): number => Math.floor(Date.now() / 86_400_000);
+
+const orNull = <T extends string | number>(value: T): T | null =>
+  value === '' || value === 0 || value === '0' ? null : value;
+const numberOrNull = (value: string): number | null => (value === '0' ? null : Number(value));
+const instantOrNull = (value: string): bigint | null => (value === '0' ? null : BigInt(value));
+
+/** @throws CliError for what a later program wrote */
+function known(entry: RegisterEntry__Output): KnownEntry {
+  const kind = entryKindNames.find((name) => name === entry.kind);
+  const reader = readers.find((name) => name === entry.readers);
+  if (kind === undefined || reader === undefined)
+    throw new CliError(
+      exitCodes.failed,
+      'PROGRAM_OLDER',
+      `this program does not know the kind ${entry.kind}; use the taactl of the nodes`,
+    );
+  return {
+    number: Number(entry.number),
+    kind,
+    stage: entry.stage,
+    of: numberOrNull(entry.of),
+    sites: entry.sites,
+    subscribers: entry.subscribers,
+    responsible: orNull(entry.responsible),
+    from: orNull(entry.fromDay),
+    until: orNull(entry.untilDay),
+    due: orNull(entry.dueDay),
+    since: instantOrNull(entry.sinceTaiNs),
+    expected: instantOrNull(entry.expectedTaiNs),
+    readers: reader,
+    documents: entry.documents.map(({ hash }) => new Uint8Array(hash)),
+    texts: entry.texts.length === 0 ? null : new Uint8Array(entry.texts),
+    opened: Number(entry.openedLeaf),
+    changed: Number(entry.changedLeaf),
+    closed: instantOrNull(entry.closedTaiNs),
+    outcome: outcomes.find((name) => name === entry.outcome) ?? null,
+    title: entry.title,
+    people: entry.people,
+    note: entry.note,
+    files: entry.documents.map(({ name }) => name),
+    erased: entry.documents.map(({ erased }) => erased),
+    sizes: entry.documents.map(({ size }) => Number(size)),
+    textsMissing: entry.textsMissing,
+  };
+}
+
+export async function entriesOf({ connection }: Connected): Promise<readonly KnownEntry[]> {
+  await connection.askNewest();
+  return entriesIn(connection);
+}
+
+/** Of the node that is asked first. */
+export async function entriesIn(
+  connection: Connected['connection'],
+  wish: { readonly withoutTexts?: boolean } = {},
+): Promise<readonly KnownEntry[]> {
+  const entries: KnownEntry[] = [];
+  for (let start = 1; start > 0;) {
+    const { value } = await connection.call('ListEntries', { ...wish, start });
+    entries.push(...value.entries.map(known));
+    start = Number(value.next) > start ? Number(value.next) : 0;
+  }
+  return entries;
+}
+
+/**
+ * Before its texts are written anew: those that this node still lacks come from another one, or they would be replaced by nothing.
+ * @throws RpcError while no node has them, unless they were erased
+ */
+export async function withTexts({ connection }: Connected, entry: KnownEntry): Promise<KnownEntry> {
+  if (!entry.textsMissing || entry.texts === null) return entry;
+  const { fetchDocument } = await import('../documents.js');
+  const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
+    if (RpcError.from(error).reason === 'NOT_FOUND') return null;
+    throw error;
+  });
+  if (texts === null) return entry;
+  return {
+    ...entry,
+    ...texts,
+    files: entry.documents.map((_, n) => texts.files[n] ?? ''),
+    textsMissing: false,
+  };
+}
+
+/** What a new list of its documents can name: an order waits until a majority has each, and nobody has what was erased. */
+export const keptDocuments = ({ documents, files, erased }: KnownEntry) =>
+  documents.map((hash, n) => ({ hash, name: files[n] ?? '' })).filter((_, n) => erased[n] !== true);
+
+export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
+  drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
+
+/** @throws CliError */
+export async function entryNumbered({ connection }: Connected, number: number): Promise<KnownEntry> {
+  const question = { start: entryNumber('NUMBER', number), count: 1 };
+  await connection.askNewest();
+  const [found] = (await connection.call('ListEntries', question)).value.entries.map(known);
+  if (found?.number === number) return found;
+  throw new CliError(
+    exitCodes.failed,
+    'NOT_FOUND',
+    `entry ${number} is not open, nor closed within the last 400 days; the audit log has all that ever stood in the register: taactl audit tail`,
+  );
+}
+
+/** @throws CliError usage */
+export function entryNumber(name: string, number: number): number {
+  if (Number.isSafeInteger(number) && number >= 1) return number;
+  throw usageError(`${name} is the number of an entry: taactl register list shows them`);
+}

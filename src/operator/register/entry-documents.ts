@@ -1,0 +1,50 @@
+/** The documents that an order about an entry names, and how they reach the nodes. */
+
+import type { Document } from '../documents.js';
+import { MAX_FILES } from '../../register/entry.js';
+import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../register/texts.js';
+import type { Connected } from '../connection.js';
+import { usageError } from '../errors.js';
+
+// ---- documents -----------------------------------------------------------------------------------------------------
+
+/** Its contents are not kept: a list may name gigabytes. */
+export interface DocumentFile {
+  readonly name: string;
+  readonly hash: Uint8Array;
+  /** Unit: bytes. */
+  readonly size: number;
+  /** @throws NamedFileError, and CliError if it has changed since */
+  readonly readAgain: () => Document;
+}
+
+/** A Mac writes ガ as two characters, and then nobody finds it. Normalising the whole would also change the old kanji of names. */
+const composed = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
+
+/**
+ * Apply cannot look into texts, and nodes take those that are too long for missing: title and all.
+ * @throws CliError usage
+ */
+export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
+  const [title, people, note] = [composed(texts.title), composed(texts.people), composed(texts.note)];
+  const files = texts.files.map(composed);
+  const lengths = [
+    ['the title has', title.length, 'characters', MAX_TITLE],
+    ['the note has', note.length, 'characters', MAX_NOTE],
+    ['the name of the person responsible has', people.length, 'characters', MAX_NOTE],
+    ['the entry would have', files.length, 'documents', MAX_FILES],
+  ] as const;
+  for (const [what, length, unit, most] of lengths)
+    if (length > most) throw usageError(`${what} ${length} ${unit}, and at most ${most} are possible`);
+  return make(encodeTexts({ title, people, note, files }));
+}
+
+export async function sendAll(
+  connected: Connected,
+  documents: readonly (Document | DocumentFile)[],
+): Promise<void> {
+  if (connected.connection.isReadOnly) return;
+  const { sendDocument } = await import('../documents.js');
+  for (const document of documents)
+    await sendDocument(connected.connection, 'readAgain' in document ? document.readAgain() : document);
+}

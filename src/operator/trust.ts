@@ -1,0 +1,29 @@
+/** The file from which an auditor's trust starts. */
+
+import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
+import { CliError, exitCodes, usageError } from './errors.js';
+
+/** @throws CliError usage when it is no genesis file, verification failed when it is one that does not hold */
+export function readGenesisFile(file: string): VerifiedGenesis {
+  const bytes = readFileOf('--genesis', file, fileKinds.genesis);
+  try {
+    return verifyGenesis(bytes, nodeVerifier);
+  } catch (cause) {
+    if (!(cause instanceof GenesisError)) throw cause;
+    if (cause.code === 'GENESIS_MALFORMED')
+      throw usageError(`--genesis ${file}: ${cause.message}`, { cause });
+    throw new CliError(exitCodes.verificationFailed, cause.code, `${file}: ${cause.message}`, { cause });
+  }
+}
+
+/** @throws CliError usage naming the flag */
+export function readFileOf(flag: string, file: string, kind: FileKind = fileKinds.evidence): Uint8Array {
+  try {
+    return new Uint8Array(readNamedFile(file, kind));
+  } catch (cause) {
+    if (!(cause instanceof NamedFileError)) throw cause;
+    throw usageError(`${flag}: ${cause.message}`, { cause });
+  }
+}

@@ -1,0 +1,76 @@
+/** What began an incident, and which doubts, devices and period belong to it. */
+
+import { equalBytes } from '../base/bytes.js';
+import type { CborMap } from '../base/cbor.js';
+import { sha256 } from '../base/crypto.js';
+import type { Connection } from '../operator/connection.js';
+import { EVERYBODY } from '../register/entry.js';
+import { incidentCauseNames, type IncidentCause } from '../register/incidents.js';
+import { NS_PER_S } from '../time/types.js';
+import { integerOf } from '../verify/log/audit-records.js';
+import type { Doubt } from '../verify/doubts/doubt.js';
+import { recordAt } from '../operator/orders/proposal.js';
+import type { KnownEntry } from '../operator/register/entries.js';
+
+/** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
+export const BEFORE = 600n * NS_PER_S;
+
+interface Cause {
+  readonly name: IncidentCause;
+  readonly leaf: number;
+  readonly record: CborMap;
+  readonly time: bigint;
+}
+
+/** Null for an incident that a person opened. */
+export async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<Cause | null> {
+  const opening = await recordAt(connection, opened);
+  const name = incidentCauseNames.find((known) => known === opening.get('cause'));
+  const leaf = opening.get('because');
+  if (name === undefined || typeof leaf !== 'number') return null;
+  const record = await recordAt(connection, leaf);
+  return { name, leaf, record, time: integerOf(record.get('time')) ?? 0n };
+}
+
+export const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+
+/** An entry of the register causes no doubt. These are the doubts of the record that began it, or else those that fall into its time. */
+export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
+  const spki = cause?.record.get('spki');
+  if (spki instanceof Uint8Array)
+    return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
+  if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
+  const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
+  const during = all.filter(
+    ({ since, until }) =>
+      until >= began - (cause === null ? 0n : BEFORE) &&
+      (entry.closed === null || (since ?? 0n) <= entry.closed),
+  );
+  if (cause === null) return during;
+  const node = cause.name === 'clockOutOfTolerance' ? cause.record.get('node') : null;
+  return during.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
+}
+
+/** The devices of the subscribers that a person named in the entry; null for all. */
+export async function devicesOf(
+  connection: Connection,
+  { subscribers }: KnownEntry,
+  cause: Cause | null,
+): Promise<readonly string[] | null> {
+  if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
+  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  return clients.filter(({ subscriber }) => subscribers.includes(subscriber)).map(({ device }) => device);
+}
+
+/** The period that covers all these doubts, or that of the entry if there is none. */
+export function periodOf(
+  doubts: readonly Doubt[],
+  entry: KnownEntry,
+): { readonly since: bigint | null; readonly until: bigint | null } {
+  if (doubts.length === 0) return { since: entry.since, until: entry.closed };
+  const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(earlier);
+  return {
+    since: since === 0n ? null : since,
+    until: doubts.map(({ until }) => until).reduce((a, b) => (a > b ? a : b)),
+  };
+}

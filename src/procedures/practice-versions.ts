@@ -1,0 +1,121 @@
+/** The TAA policy as the cluster has it, the values that it may state, and the files in which people write it. */
+
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Language } from '../authority/subscribers/details.js';
+import { hexOf } from '../base/bytes.js';
+import { sha256 } from '../base/crypto.js';
+import { readNamedText } from '../files/named-file.js';
+import { fetchDocument } from '../operator/documents.js';
+import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../practice/source.js';
+import type { Terms } from '../practice/terms.js';
+import { decodeVersion, type PracticeText, type RegisteredVersion } from '../practice/version.js';
+import { entriesOf, type KnownEntry } from '../operator/register/entries.js';
+import type { Connected } from '../operator/connection.js';
+import { CliError, exitCodes, usageError } from '../operator/errors.js';
+
+export type Written = Omit<PracticeText, 'text'>;
+
+export const fileOf = (directory: string, language: Language): string =>
+  join(directory, `policy.${language}.md`);
+
+/** So many faults are listed: a file of another kind has one in every line. */
+const SHOWN = 60;
+
+/** @param tell gets a line for each fault @throws CliError unless the directory has a policy that can be published */
+export function writtenIn(directory: string, tell: (fault: string) => void): readonly Written[] {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw usageError(`${directory} is no directory; name the one of taactl practice draft`);
+  const written = (['ja', 'en'] as const)
+    .filter((language) => existsSync(fileOf(directory, language)))
+    .map((language) => ({
+      language,
+      source: readNamedText(fileOf(directory, language), { name: 'a TAA policy', most: MAX_SOURCE_BYTES })
+        .replace(/\r\n?/g, '\n')
+        .replace(/[^\S\n]+$/gm, ''),
+    }));
+  if (written.length === 0)
+    throw usageError(
+      `${directory} has neither policy.ja.md nor policy.en.md; taactl practice draft writes them`,
+    );
+  const faults = written.flatMap(({ language, source }) =>
+    faultsOf(readSource(source)).map(
+      ({ line, problem }) => `${fileOf(directory, language)}${line === 0 ? '' : `:${line}`}: ${problem}`,
+    ),
+  );
+  if (faults.length === 0) return written;
+  for (const fault of faults.slice(0, SHOWN)) tell(fault);
+  const count = faults.length === 1 ? 'one fault' : `${faults.length} faults`;
+  throw new CliError(
+    exitCodes.usage,
+    'PRACTICE_INCOMPLETE',
+    `this policy cannot be published: it has ${count}`,
+  );
+}
+
+export async function termsOf({ connection }: Connected): Promise<Terms> {
+  const { value: policy } = await connection.call('GetPolicy', {});
+  const { value: status } = await connection.call('GetStatus', {});
+  const { genesis } = (await connection.call('GetGenesis', {})).value;
+  const { audit } = policy;
+  if (audit === null || policy.reportDay === 0)
+    throw new CliError(exitCodes.failed, 'PROGRAM_OLDER', 'the node runs an older program; upgrade it first');
+  return {
+    cluster: status.cluster,
+    genesis: hexOf(sha256(genesis)),
+    sites: status.nodes.map(({ site }) => site),
+    policyOid: policy.policyOid,
+    sourceName: policy.sourceName,
+    sourceOid: policy.sourceOid,
+    taaAlarm: BigInt(policy.taaAlarmNs),
+    taaStop: BigInt(policy.taaStopNs),
+    limit: BigInt(audit.limitNs),
+    interval: BigInt(audit.intervalNs),
+    maxDelay: BigInt(audit.maxDelayNs),
+    certificateLife: BigInt(audit.certificateLifeNs),
+    lease: BigInt(audit.leaseNs),
+    suspensionNotice: BigInt(policy.suspensionNoticeNs),
+    terminationNotice: BigInt(policy.terminationNoticeNs),
+    reportDay: policy.reportDay,
+    signatures: policy.approvals.find(({ orders }) => orders === 'permits')?.signatures ?? 1,
+  };
+}
+
+export interface Published {
+  readonly entry: KnownEntry;
+  /** Null if the entry's first document is no version, or was erased. */
+  readonly newest: RegisteredVersion | null;
+}
+
+/** Null before the first version. */
+export async function publishedIn(connected: Connected): Promise<Published | null> {
+  const entry = (await entriesOf(connected)).find(
+    ({ kind, closed }) => kind === 'taa-policy' && closed === null,
+  );
+  if (entry === undefined) return null;
+  const [first] = entry.documents;
+  const isThere = first !== undefined && entry.erased[0] !== true;
+  return { entry, newest: isThere ? decodeVersion(await fetchDocument(connected.connection, first)) : null };
+}
+
+/** Newest first, down to this number. @throws CliError if there is none */
+export async function versionsIn(
+  connected: Connected,
+  oldest = 1,
+): Promise<readonly [RegisteredVersion, ...RegisteredVersion[]]> {
+  const newest = (await publishedIn(connected))?.newest ?? null;
+  if (newest === null)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_FOUND',
+      'no TAA policy is published; begin with taactl practice draft',
+    );
+  const versions: [RegisteredVersion, ...RegisteredVersion[]] = [newest];
+  for (let last = newest; last.before !== null && last.number > oldest;) {
+    const earlier = decodeVersion(await fetchDocument(connected.connection, last.before));
+    if (earlier === null || earlier.number >= last.number) break;
+    versions.push(earlier);
+    last = earlier;
+  }
+  return versions;
+}

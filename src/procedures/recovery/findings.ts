@@ -1,0 +1,242 @@
+/** What a recovered cluster knows about its recovery, its people and its devices. */
+
+import { pastRecords } from '../../auditor/evidence/past.js';
+import { orderIn } from '../../authority/orders/index.js';
+import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { bytesOf, hexOf } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { sha256 } from '../../base/crypto.js';
+import type { Connection } from '../../operator/connection.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { EVERYBODY } from '../../register/entry.js';
+import { taiNs, type TaiNs, NS_PER_S } from '../../time/types.js';
+import { integerOf, recordOf } from '../../verify/log/audit-records.js';
+import type { Genesis } from '../../verify/genesis.js';
+import type { People } from '../../verify/members/people.js';
+import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
+import { recordAt } from '../../operator/orders/proposal.js';
+import { entriesIn } from '../../operator/register/entries.js';
+import { lostReceipts, type LostAudits } from './receipts.js';
+import { CliError, exitCodes } from '../../operator/errors.js';
+import { fingerprintOf } from '../../operator/answers.js';
+import { peopleOf } from '../../operator/orders/approvers.js';
+import { utc } from '../../operator/time-text.js';
+import { nameOf } from '../../operator/device-lookup.js';
+
+/** The first state machine version whose programs know holds. */
+const HOLDS_SINCE = 7;
+const MAX_RECOVERIES = 256;
+
+export interface RecordedRecovery {
+  readonly leaf: number;
+  readonly survivor: string;
+  /** The records from then until `at` are lost. */
+  readonly lostFrom: TaiNs;
+  /** Before version 7: when the recovery was ordered. */
+  readonly at: TaiNs;
+  /** Null before version 7, under which numbers do not jump and apply knows no hold. */
+  readonly firstAudit: number | null;
+}
+
+export interface DeviceFindings {
+  readonly device: string;
+  readonly name: string;
+  readonly identity: string;
+  /** SHA-256 of the keys with which it may work. */
+  readonly keys: readonly string[];
+  readonly isHeld: boolean;
+  /** The reason of a stop that stands for another cause than the hold; null if there is none. */
+  readonly stop: string | null;
+  /** Before version 7: the stop that precedes the release of its hold has been given. */
+  readonly hasHoldStop: boolean;
+  /** What its SDK has said since the recovery. */
+  readonly report: 'notHeard' | 'cannotReport' | 'noLostStop' | 'lostStop';
+  readonly lostStop: { readonly order: string; readonly reason: string } | null;
+  readonly lostAudits: LostAudits | null;
+  /** The leaf of the proposal to release it, while that waits for approval. */
+  readonly waitingRelease: string | null;
+}
+
+export interface Findings {
+  readonly recovery: RecordedRecovery;
+  readonly version: number;
+  readonly needsSecondMember: boolean;
+  /** Members whose programs do not enforce a hold. */
+  readonly earlierPrograms: readonly string[];
+  /** Nodes that did not answer, so that what devices told them is missing. */
+  readonly silentNodes: readonly string[];
+  /** The incident for all subscribers; null if none was opened since the recovery. */
+  readonly incident: number | null;
+  readonly people: People;
+  readonly devices: readonly DeviceFindings[];
+  /** Devices that lost receipts name, and whose registration is lost. */
+  readonly unknownDevices: readonly string[];
+  /** Names the people and keys that work. Whoever releases a device repeats it. */
+  readonly confirmation: string;
+}
+
+/** Receipts that TSAs have kept, and the genesis by which they are verified. */
+export interface KeptReceipts {
+  readonly paths: readonly string[];
+  readonly genesis: Genesis;
+}
+
+/** @throws CliError if the cluster was never recovered */
+export async function findingsOf(connection: Connection, receipts: KeptReceipts | null): Promise<Findings> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const question = {
+    filter: { type: 'recovery' },
+    start: 0,
+    end: await log.size(),
+    limit: MAX_RECOVERIES,
+    newest: true,
+  };
+  const recoveries = (await pastRecords(log, question, () => undefined)).map(({ index, leaf }) =>
+    recoveryIn(index, recordOf(leaf) as CborMap),
+  );
+  const [first, recovery] = [recoveries[0], recoveries.at(-1)];
+  if (first === undefined || recovery === undefined)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_RECOVERED',
+      'the cluster has never been recovered, so no device is held',
+    );
+  const { status, clients, reports, silentNodes } = await askNodes(connection);
+  const lost =
+    receipts === null
+      ? new Map<string, LostAudits>()
+      : await lostReceipts(log, receipts, { first: first.leaf, newest: recovery.leaf });
+  const waiting = await waitingReleases(connection);
+  const people = (await peopleOf(connection)).filter(({ suspended }) => !suspended);
+  const devices = clients
+    .map((client) => ({
+      ...deviceIn(
+        client,
+        reports.filter(({ device }) => device === client.device),
+      ),
+      lostAudits: lost.get(client.device) ?? null,
+      waitingRelease: waiting.get(client.device) ?? null,
+    }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const entries = await entriesIn(connection, { withoutTexts: true });
+  const incident = entries.find(
+    ({ kind, opened, subscribers }) =>
+      kind === 'incident' && opened > recovery.leaf && subscribers.includes(EVERYBODY),
+  );
+  const confirmed = [
+    recovery.at,
+    ...people.map(({ name, role, spki }) => `${name} ${role} ${fingerprintOf(spki)}`),
+    // With the lost restrictions, so that a release cannot overlook them by leaving out the receipts.
+    ...devices.map(
+      ({ device, keys, lostAudits }) => `${device} ${keys.join()} ${lostAudits?.restrictions ?? 0}`,
+    ),
+  ];
+  return {
+    recovery,
+    version: status.stateMachineVersion,
+    needsSecondMember: status.impairments.includes('SECOND_MEMBER_NEEDED'),
+    earlierPrograms: status.nodes
+      .filter(({ supportsVersion: known }) => known > 0 && known < HOLDS_SINCE)
+      .map(({ node }) => node),
+    silentNodes,
+    incident: incident?.number ?? null,
+    people,
+    devices,
+    unknownDevices: [...lost.keys()].filter((id) => clients.every(({ device }) => device !== id)),
+    confirmation: hexOf(sha256(bytesOf(confirmed.join('\n'))))
+      .slice(0, 8)
+      .replace(/^..../, '$&-'),
+  };
+}
+
+function recoveryIn(leaf: number, record: CborMap): RecordedRecovery {
+  const firstAudit = record.get('firstAudit');
+  return {
+    leaf,
+    survivor: record.get('survivor') as string,
+    lostFrom: taiNs(integerOf(record.get('time')) ?? 0n),
+    at: taiNs(
+      integerOf(record.get('at')) ?? orderedAt(decodeRecoveryOrder(record.get('statement') as Uint8Array)),
+    ),
+    firstAudit: typeof firstAudit === 'number' ? firstAudit : null,
+  };
+}
+
+/** Holds are taken from a node that is up to date and knows them. Devices report their stops to whichever node they reach. */
+async function askNodes(connection: Connection) {
+  const [statuses, lists] = await Promise.all([
+    connection.callAll('GetStatus', {}),
+    connection.callAll('ListClients', { device: '' }),
+  ]);
+  const answers = statuses.flatMap((answer, i) => {
+    const list = lists[i];
+    return 'value' in answer && list !== undefined && 'value' in list
+      ? [{ status: answer.value, clients: list.value.clients }]
+      : [];
+  });
+  const [best] = answers
+    .filter(({ status }) => knowsHolds(status))
+    .sort((a, b) => Number(b.status.logSize) - Number(a.status.logSize));
+  if (best === undefined)
+    throw new CliError(
+      exitCodes.notReachable,
+      'HOLDS_UNKNOWN',
+      'no node that answers knows which devices are held: each is catching up or runs an earlier program; upgrade the program, or wait',
+    );
+  const answered = new Set(answers.map(({ status }) => status.node));
+  const silentNodes = best.status.nodes.map(({ node }) => node).filter((node) => !answered.has(node));
+  return {
+    ...best,
+    silentNodes,
+    reports: answers.flatMap(({ clients }) => clients.filter(({ reportedStop }) => reportedStop !== null)),
+  };
+}
+
+const knowsHolds = ({ node, nodes, impairments }: GetStatusResponse__Output): boolean =>
+  !impairments.includes('CATCHING_UP') &&
+  nodes.some((member) => member.node === node && member.inForce && member.supportsVersion >= HOLDS_SINCE);
+
+function deviceIn(
+  client: Client__Output,
+  told: readonly Client__Output[],
+): Omit<DeviceFindings, 'lostAudits' | 'waitingRelease'> {
+  const hasHoldStop = client.stopped && client.stopReason === HOLD_REASON;
+  const lost = told.find(({ reportedStop }) => reportedStop?.lost === true)?.reportedStop ?? null;
+  const canReport = told.some(({ reportedStop }) => reportedStop?.supported === true);
+  const heard = canReport ? 'noLostStop' : 'cannotReport';
+  return {
+    device: client.device,
+    name: nameOf(client),
+    identity: client.identity,
+    keys: client.keys.filter(({ suspended }) => !suspended).map(({ spki }) => fingerprintOf(spki)),
+    isHeld: client.held,
+    stop: client.stopped && !hasHoldStop ? client.stopReason : null,
+    hasHoldStop,
+    report: lost !== null ? 'lostStop' : told.length === 0 ? 'notHeard' : heard,
+    lostStop: lost && { order: lost.order, reason: lost.reason },
+  };
+}
+
+async function waitingReleases(connection: Connection): Promise<ReadonlyMap<string, string>> {
+  const releases = new Map<string, string>();
+  for (const { command, leafIndex } of (await connection.call('ListWaitingOrders', {})).value.orders) {
+    if (command !== 'releaseHeld' && command !== 'releaseClient') continue;
+    const { order } = orderIn((await recordAt(connection, Number(leafIndex))).get('statement') as Uint8Array);
+    if (order.command === 'releaseClient') releases.set(order.device, leafIndex);
+    if (order.command === 'releaseHeld') for (const device of order.devices) releases.set(device, leafIndex);
+  }
+  return releases;
+}
+
+export const second = (time: TaiNs): string => utc(time).replace(/\.\d+/, '');
+
+/** Rounded outwards. */
+export const lostPeriod = ({ recovery }: Findings): string =>
+  `from ${second(recovery.lostFrom)} until ${second(taiNs(recovery.at + NS_PER_S - 1n))}`;
+
+/** Made of nothing that the device said: it is printed as part of a command. */
+export const reasonToStopAgain = ({ lostStop }: DeviceFindings): string =>
+  `lost stop order ${lostStop?.order ?? ''}, entered again after the recovery`;

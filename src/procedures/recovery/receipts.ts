@@ -1,0 +1,121 @@
+/**
+ * What receipts that TSAs have kept say about the lost records. From version 6 on every measurement counts the stops, releases and
+ * refused keys of its device, so a receipt shows that some of those are lost, though not which.
+ */
+
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { pastRecords } from '../../auditor/evidence/past.js';
+import { equalBytes } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import type { TaiNs } from '../../time/types.js';
+import { readStanding, recordOf } from '../../verify/log/audit-records.js';
+import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificate/bundle.js';
+import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
+import { readRestriction } from '../../verify/moment/restriction.js';
+import { readFileOf } from '../../operator/trust.js';
+import type { KeptReceipts } from './findings.js';
+import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+
+/** The certified audits of one device that have a receipt and are not in the log. */
+export interface LostAudits {
+  readonly count: number;
+  readonly first: number;
+  readonly last: number;
+  /** When the last of them was measured. */
+  readonly lastAt: TaiNs;
+  /** How many stops, releases and refused keys they count beyond those in the log. */
+  readonly restrictions: number;
+}
+
+interface LostAudit {
+  readonly sequence: number;
+  readonly at: TaiNs;
+  readonly restrictions: number;
+}
+
+/** @param recoveries the leaves of the first and of the newest recovery @returns by device @throws CliError for a file that does not verify */
+export async function lostReceipts(
+  log: LogReader,
+  { paths, genesis }: KeptReceipts,
+  recoveries: { readonly first: number; readonly newest: number },
+): Promise<ReadonlyMap<string, LostAudits>> {
+  const [trust, size] = [trustOfGenesis(genesis), await log.size()];
+  const byDevice = new Map<string, Map<string, LostAudit>>();
+  for (const file of paths.flatMap(filesAt)) {
+    const bytes = readFileOf('--receipts', file);
+    const receipt = orNull(() => decodeReceipt(bytes));
+    if (receipt === null)
+      throw usageError(
+        `--receipts: ${file} is no receipt; name files that end in .receipt, or the store of a TSA`,
+      );
+    if (await isInLog(log, size, receipt, recoveries.first)) continue;
+    const verified = verifyCertificateBundle(null, bytes, trust, nodeVerifier);
+    if (!verified.ok)
+      throw new CliError(exitCodes.verificationFailed, 'RECEIPT_INVALID', `${file}: ${verified.message}`);
+    const { audited, sequence, measuredAt } = verified.statement;
+    const restrictions = readStanding(recordOf(receipt.measurement.leaf) ?? new Map())?.restrictions ?? 0;
+    const audits = byDevice.get(audited.device) ?? new Map<string, LostAudit>();
+    // Two copies of one receipt count once.
+    audits.set(`${sequence} ${measuredAt.latest}`, { sequence, at: measuredAt.latest, restrictions });
+    byDevice.set(audited.device, audits);
+  }
+  const found = new Map<string, LostAudits>();
+  for (const [device, audits] of byDevice) {
+    const sorted = [...audits.values()].sort((a, b) => Number(a.at - b.at));
+    const [first, last] = [sorted[0], sorted.at(-1)] as [LostAudit, LostAudit];
+    const restrictions = Math.max(
+      0,
+      last.restrictions - (await restrictionsBefore(log, device, recoveries.newest)),
+    );
+    found.set(device, {
+      count: sorted.length,
+      first: first.sequence,
+      last: last.sequence,
+      lastAt: last.at,
+      restrictions,
+    });
+  }
+  return found;
+}
+
+function filesAt(path: string): readonly string[] {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+  // macOS puts a file that begins with "._" beside each one that it copies to a foreign disk.
+  const names = readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /(?:^|[\\/])[^.\\/][^\\/]*\.receipt$/i.test(name),
+  );
+  if (names.length === 0)
+    throw usageError(`--receipts: there is no file that ends in .receipt below ${path}`);
+  return names.map((name) => join(path, name));
+}
+
+async function isInLog(
+  log: LogReader,
+  size: number,
+  { issuance: { leaf, index }, members = [] }: ReceiptBundle,
+  firstRecovery: number,
+): Promise<boolean> {
+  // All histories are the same up to their first recovery. Years of receipts need no call each.
+  if (index < firstRecovery && members.every(({ allowed }) => allowed === undefined)) return true;
+  if (index >= size) return false;
+  for await (const found of log.leaves(index, index + 1)) return equalBytes(found.leaf, leaf);
+  return false;
+}
+
+/** The number of the last restriction of the device before this leaf. */
+async function restrictionsBefore(log: LogReader, device: string, end: number): Promise<number> {
+  let count = 0;
+  for (const type of ['stopOrder', 'stopRelease', 'credential']) {
+    // Keys that were added or restored are records of the type `credential`, too, and have no number.
+    const records = await pastRecords(
+      log,
+      { filter: { type, device }, start: 0, end, limit: 256, newest: true },
+      () => undefined,
+    );
+    for (const { leaf, index } of records) count = Math.max(count, readRestriction(leaf, index)?.number ?? 0);
+  }
+  return count;
+}

@@ -1,0 +1,110 @@
+/** Which devices a person means to release, and the orders that do it under each version of the state machine. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { activeStaff, MAX_RELEASED } from '../../authority/orders/release-held.js';
+import { HOLD_REASON } from '../../authority/recovery/hold.js';
+import { readDeviceList } from '../../files/device-list.js';
+import { fileKinds } from '../../files/named-file.js';
+import { TableError } from '../../files/written-table.js';
+import type { Document } from '../../operator/documents.js';
+import { signAndSubmit } from '../../operator/ordering.js';
+import { EVERYBODY } from '../../register/entry.js';
+import { readFileOf } from '../../operator/trust.js';
+import { type DeviceFindings, type Findings, lostPeriod, reasonToStopAgain } from './findings.js';
+import type { Connected } from '../../operator/connection.js';
+import { usageError } from '../../operator/errors.js';
+import { sendAll, textsDocument } from '../../operator/register/entry-documents.js';
+
+export interface Plan {
+  readonly released: readonly DeviceFindings[];
+  readonly skipped: readonly { readonly name: string; readonly why: string }[];
+  readonly orders: readonly Order[];
+}
+
+/** @throws CliError usage */
+export function listedIn(file: string, { devices }: Findings): readonly DeviceFindings[] {
+  // Ids last, so that nobody's name stands for another device.
+  const byName = new Map(devices.flatMap((one) => [[one.name, one] as const, [one.identity, one] as const]));
+  for (const one of devices) byName.set(one.device, one);
+  try {
+    return readDeviceList(readFileOf('--list', file, fileKinds.configuration), (name) => byName.get(name));
+  } catch (cause) {
+    if (!(cause instanceof TableError)) throw cause;
+    throw usageError(`${file}, line ${cause.line}: ${cause.message}. Nothing was released`, { cause });
+  }
+}
+
+/** @param named the devices that the person named one by one; null: all */
+export function planOf(findings: Findings, named: readonly DeviceFindings[] | null, reason: string): Plan {
+  const meant = [...new Set(named ?? findings.devices.filter(({ isHeld }) => isHeld))];
+  const judged = meant.map((one) => ({ one, why: obstacleOf(one, findings, named !== null) }));
+  const released = judged.flatMap(({ one, why }) => (why === null ? [one] : []));
+  const skipped = judged.flatMap(({ one, why }) => (why === null ? [] : [{ name: one.name, why }]));
+  return {
+    released,
+    skipped,
+    orders:
+      findings.recovery.firstAudit === null
+        ? stopsAndReleases(released, reason)
+        : holdReleases(findings, released, reason),
+  };
+}
+
+function obstacleOf(one: DeviceFindings, { recovery }: Findings, isNamed: boolean): string | null {
+  if (!one.isHeld) return 'it is not held';
+  if (one.waitingRelease !== null)
+    return `its release waits for approval: taactl approval show ${one.waitingRelease}`;
+  if (one.lostStop !== null && one.stop === null)
+    return `it obeys a lost stop; enter that first: taactl client stop ${one.device} --reason '${reasonToStopAgain(one)}'`;
+  if (one.stop !== null && recovery.firstAudit === null)
+    return 'it is stopped; taactl client release ends the stop and the hold together';
+  if (!isNamed && (one.lostAudits?.restrictions ?? 0) > 0)
+    return 'a lost receipt shows that it was restricted; find out why, then release it by its name';
+  return null;
+}
+
+function holdReleases(
+  { recovery, people }: Findings,
+  released: readonly DeviceFindings[],
+  reason: string,
+): Order[] {
+  return Array.from({ length: Math.ceil(released.length / MAX_RELEASED) }, (_, i) => ({
+    command: 'releaseHeld',
+    recoveredAt: recovery.at,
+    devices: released.slice(i * MAX_RELEASED, (i + 1) * MAX_RELEASED).map(({ device }) => device),
+    staff: activeStaff(people),
+    reason,
+  }));
+}
+
+/** Before version 7 the only signed permission for a device is the release from a stop. The pair also shows verifiers the break. */
+const stopsAndReleases = (released: readonly DeviceFindings[], reason: string): Order[] =>
+  released.flatMap(({ device, hasHoldStop }) => [
+    ...(hasHoldStop ? [] : [{ command: 'stopClient', device, reason: HOLD_REASON } as const]),
+    { command: 'releaseClient', device, reason } as const,
+  ]);
+
+/** Under version 6 a recovery opens no incident by itself. */
+export async function openMissingIncident(
+  connected: Connected,
+  findings: Findings,
+  make: (bytes: Uint8Array) => Document,
+): Promise<void> {
+  if (findings.incident !== null || findings.version < 6) return;
+  const texts = textsDocument(
+    { title: `Records ${lostPeriod(findings)} were lost`, people: '', note: '', files: [] },
+    make,
+  );
+  const { person } = connected.credentials;
+  const fields = {
+    subscribers: [EVERYBODY],
+    since: findings.recovery.lostFrom,
+    responsible: person.name,
+    texts: texts.hash,
+  };
+  await sendAll(connected, [texts]);
+  await signAndSubmit(connected.connection, person, {
+    command: 'openEntry',
+    entries: [{ kind: 'incident', fields }],
+  });
+}
