@@ -3,11 +3,9 @@
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
 import type { LastBackup } from './members/backups.js';
 import type { OrderCommand } from './commands/commands.js';
-import type { Interruption } from './subscribers/interruptions.js';
 import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
 import type { ClockReleased } from './state.js';
 import type { NoticeKind } from './subscribers/notice-kinds.js';
-import type { Language } from './subscribers/details.js';
 import type { Notice } from './subscribers/outbox.js';
 import type { Mailbox, SubscriberState } from './subscribers/subscribers.js';
 import type { TaiInterval, TaiNs } from '../time/types.js';
@@ -29,6 +27,8 @@ import type {
   Judgement,
   MeasurementFacts,
 } from './model.js';
+import type { Interruption } from './subscribers/interruption-state.js';
+import type { Language } from '../base/language.js';
 
 export interface WaitingView {
   /** Leaf of its proposal. */

@@ -9,7 +9,7 @@ import { bytesOf, concat, equalBytes } from '../base/bytes.js';
 import type { CborObject } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
+import { NS_PER_S, taiNs, type TaiNs, DAY } from '../time/types.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import {
   DOUBTS_VERSION,
@@ -25,7 +25,6 @@ import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
 import type { Turn } from './apply-context.js';
 
-const DAY = 86_400n * NS_PER_S;
 /** Cosigners' time-stamps are whole seconds, so a younger root would give no later date. */
 const MIN_ROOT_INTERVAL = NS_PER_S;
 

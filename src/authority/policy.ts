@@ -3,7 +3,7 @@
  * refused when it is read, so that no verdict ever depends on an absurd one.
  */
 
-import { NS_PER_MS, NS_PER_S, durNs, type DurNs } from '../time/types.js';
+import { NS_PER_MS, NS_PER_S, durNs, type DurNs, DAY } from '../time/types.js';
 import { CborError, type CborMap, type CborObject } from '../base/cbor.js';
 import { asOneOf, parse, readMap, type CborReader } from '../base/cbor-reader.js';
 import { isOid } from '../base/der.js';
@@ -13,7 +13,6 @@ import { AuthorityError } from './errors.js';
 import { personRoles } from '../verify/members/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from './model.js';
 
-const DAY = 86_400n * NS_PER_S;
 const MAX_LENGTH = 3_653n * DAY;
 /** People who must sign one order. */
 const MAX_SIGNATURES = 8;

@@ -30,7 +30,7 @@ import { bornReports } from './subscribers/reports.js';
 import { refusalReasons, refuse, type CommandOutcome, type RefusalReason } from './refusals.js';
 import { backupsBody, readBackups } from './members/backups.js';
 import { readSpentKeys, spentKeysBody } from './members/revoked-keys.js';
-import { MAX_INTERRUPTIONS, serviceScopes, type Interruption } from './subscribers/interruptions.js';
+import { MAX_INTERRUPTIONS } from './subscribers/interruptions.js';
 import {
   CommandMemory,
   MAX_COMMANDS,
@@ -46,6 +46,7 @@ import {
   type StatementMemory,
   type WaitingOrder,
 } from './state.js';
+import { serviceScopes, type Interruption } from './subscribers/interruption-state.js';
 
 /**
  * The newest format. 2 added the members, 3 the people, 4 the releases of clocks, 5 the preferred site. A state of an

@@ -20,7 +20,7 @@ import type { RegisterState } from './entries/register-state.js';
 import type { ReportsState } from './subscribers/reports.js';
 import type { SpentKeys } from './members/revoked-keys.js';
 import { SEAL_LASTS } from './commands/seal.js';
-import type { Interruption } from './subscribers/interruptions.js';
+import type { Interruption } from './subscribers/interruption-state.js';
 
 /** The state machine versions that this program can apply. What the newest one changes stands where the code compares `version` with it. */
 export const OLDEST_VERSION = 5;

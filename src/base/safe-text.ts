@@ -36,3 +36,18 @@ export const needsEscape = (text: string): boolean => text.search(UNSAFE_IN_JSON
 /** For programs nothing may be lost, so these characters are escaped instead. The document must have them between double quotes. */
 export const safeJson = (json: string): string =>
   json.replace(UNSAFE_IN_JSON, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
+const escapes: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+};
+
+/** Control characters have no place on a page, and no name may be shown in another order than it is written. */
+export const escapeHtml = (text: string): string =>
+  text
+    .replace(/[\u202a-\u202e]/g, '')
+    .replace(/[^\P{Cc}\t\n]|[\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd')
+    .replace(/[&<>"']/g, (char) => escapes[char] ?? char);

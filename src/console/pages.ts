@@ -1,17 +1,19 @@
 /** All pages of the console, in the order of its navigation. */
 
 import type { ConsolePage } from './route.js';
-import { pagesUnder } from './routes/index.js';
 import { logPage } from './routes/log.js';
 import { fileKinds } from '../files/named-file.js';
 import { registerPage } from './routes/register.js';
 import { reportsPage } from './routes/reports.js';
 import { readFileOf, readGenesisFile } from '../operator/trust.js';
+import { clocksPage } from './routes/clocks.js';
+import { overviewPage } from './routes/overview.js';
+import { tsasPage } from './routes/tsas.js';
 
 /** @param genesisFile from which proofs are verified; without one, from the genesis of a node @throws CliError */
 export function consolePages(genesisFile: string | undefined): readonly ConsolePage[] {
   // A wrong file is told now, and not as a proof that fails.
   if (genesisFile !== undefined) readGenesisFile(genesisFile);
   const genesis = genesisFile === undefined ? null : readFileOf('--genesis', genesisFile, fileKinds.genesis);
-  return [...pagesUnder(genesis), registerPage, reportsPage(genesis), logPage(genesis)];
+  return [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis), logPage(genesis)];
 }

@@ -6,11 +6,29 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { mayOrder, orderNames } from '../authority/orders/index.js';
 import { readAssets, type Asset } from './assets.js';
-import { failureOf } from './failure.js';
 import { isForUs, isOurPage, securityHeaders } from './guard.js';
 import { answering, Refusal, type ConsolePage, type Handler, type Reach } from './route.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
-import { session, type Failure } from './view/api.js';
+import { session, type Failure, type FailureKind } from './view/api.js';
+import { statusCodes } from '../wire/reasons.js';
+import { RpcError } from '../wire/rpc-error.js';
+
+const unreachable = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'NOT_LEADER', 'NO_QUORUM', 'SHUTTING_DOWN'];
+const denials: readonly number[] = [statusCodes.PERMISSION_DENIED, statusCodes.UNAUTHENTICATED];
+
+/** What a page is told of an error. */
+function failureOf(error: unknown): Failure {
+  if (!(error instanceof Error)) return { kind: 'failed', code: 'INTERNAL', message: String(error) };
+  const code = 'code' in error && typeof error.code === 'string' ? error.code : 'INTERNAL';
+  return { kind: kindOf(error, code), code, message: error.message.split('\n')[0] ?? '' };
+}
+
+function kindOf(error: Error, code: string): FailureKind {
+  if (unreachable.includes(code)) return 'unreachable';
+  const isDenied =
+    code === 'ROLE_NOT_ALLOWED' || (error instanceof RpcError && denials.includes(error.status));
+  return isDenied ? 'denied' : 'failed';
+}
 
 /** Of a question. Unit: bytes. */
 const MOST_ASKED = 64 * 1024;

@@ -5,7 +5,7 @@
 
 import { encode, type CborMap } from '../base/cbor.js';
 import { CborReader, decodeMap } from '../base/cbor-reader.js';
-import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs } from '../time/types.js';
+import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '../time/types.js';
 
 /** Comparisons of one node: TAA − UTC(NICT). */
 export interface ClockSum {
@@ -41,9 +41,7 @@ export const comparisonKeys = [
  * seconds has a sum of its own, and the rest of the day has one.
  */
 const SINGLE_SECONDS = 128n;
-const DAY_S = 86_400n;
 
-export const DAY = DAY_S * NS_PER_S;
 export const FIVE_MINUTES = 300n * NS_PER_S;
 
 /** Reports and the plot of a year want days; the plot of a day wants five minutes. */
@@ -52,7 +50,7 @@ export type Grain = 'day' | 'minutes';
 function beginningOfSum(time: bigint, grain: Grain): TaiNs {
   if (grain === 'minutes') return taiNs(time - (time % FIVE_MINUTES));
   const second = time / NS_PER_S;
-  const ofDay = second % DAY_S;
+  const ofDay = second % SECONDS_PER_DAY;
   return taiNs((ofDay < SINGLE_SECONDS ? second : second - ofDay + SINGLE_SECONDS) * NS_PER_S);
 }
 

@@ -1,9 +1,9 @@
 /** A device's audits or a node's comparisons, summed up in steps of time: a year in a few hundred numbers, and no excursion lost. */
 
 import { instantOf, resultOf } from './audit-row.js';
-import { DAY } from './clock-sums.js';
 import { eachAuditIn } from './past-audits.js';
 import type { Period, Stretch } from './stretch.js';
+import { DAY } from '../time/types.js';
 
 export interface TrendQuestion {
   readonly of: { readonly device: string } | { readonly node: string };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { statementCodec } from '../authority/audits/statements.js';
 import { nodeSigner } from '../pki/signer.js';
 import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '../raft/timing.js';
-import { durNs, NS_PER_S } from '../time/types.js';
+import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '../time/types.js';
 import { createPeerNetwork } from '../rpc/peers/peers.js';
 import { DocumentFiles } from '../store/index.js';
 import { nodeVerifier } from '../base/crypto.js';
@@ -22,8 +22,22 @@ import { suspectLog } from './node-store.js';
 import { PeerWatch } from './monitors/peers.js';
 import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
-import { hostMono, hostTimers } from './process/timers.js';
 import type { Ground, GroundOptions } from './bootstrap.js';
+
+/** Real time for the node: Node's event loop behind the Timers door. */
+const hostMono = (): MonoNs => monoNs(process.hrtime.bigint());
+
+const hostTimers: Timers = {
+  after(delay: DurNs, task: () => void): () => void {
+    if (delay <= 0n) {
+      const handle = setImmediate(task);
+      return () => clearImmediate(handle);
+    }
+    // Node cuts off fractions and counts from when it last looked at the clock. What wakes too early only waits again.
+    const handle = setTimeout(task, Math.ceil(Number(delay) / 1e6) + 1);
+    return () => clearTimeout(handle);
+  },
+};
 
 export interface WorldOptions extends GroundOptions {
   readonly version: string;

@@ -14,9 +14,8 @@ import {
 import { bytesOf, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { beginningOf, monthAt, type Month } from '../time/month.js';
-import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
+import { NS_PER_S, taiNs, type TaiNs, MINUTE } from '../time/types.js';
 
-const MINUTE = 60n * NS_PER_S;
 /** Seconds after midnight: only then is the month over for everybody, whatever TAI − UTC is. */
 const AFTER_MIDNIGHT = 30n;
 /** How long one node is waited for before the next one begins. */

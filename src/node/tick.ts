@@ -5,11 +5,11 @@
 
 import { isServing } from '../clock/core/peer-relation.js';
 import { logIndex, nodeId } from '../raft/types.js';
-import type { ClockReading } from '../time/types.js';
+import { type ClockReading, HOUR } from '../time/types.js';
 import { memberOf, votersOf } from '../verify/members/membership.js';
 import { ClockHandover } from './cluster-time/clock-handover.js';
 import { ClockWatch, type ClockChange } from './cluster-time/clock-watch.js';
-import { Denials, HOUR, type Denial } from './sessions/denials.js';
+import { Denials, type Denial } from './sessions/denials.js';
 import { FormerRemoval } from './catch-up/former-ledger.js';
 import { impairmentsOf } from './health/impairments.js';
 import { OwedEntry } from './proposing/owed-entry.js';
@@ -36,6 +36,7 @@ export class Upkeep {
     this.#readings = new Denials(
       env.mono,
       (reading, count) => parts().testimony.logRead(reading, count),
+      // For reading, which is no incident, and which some programs do all day.
       HOUR,
     );
     this.#formerRemoval = new FormerRemoval(env.storage.ledger, env.notifier);

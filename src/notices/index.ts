@@ -1,11 +1,11 @@
 /** Notices as subscribers read them. */
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
-import type { Language } from '../authority/subscribers/details.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
 import { textsEn } from './texts-en.js';
 import { textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
+import type { Language } from '../base/language.js';
 
 /** The text that is sent unless an operator has given another one. */
 export const builtinText = (kind: NoticeKind, language: Language): string =>

@@ -7,7 +7,6 @@ import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 import { safeLines, safeText } from '../base/safe-text.js';
 import { variablesOf, type Values } from './variables.js';
 
-export const MAX_TEMPLATE_BYTES = 16_384;
 const MAX_SUBJECT = 200;
 
 type Part = string | { readonly variable: string };

@@ -2,7 +2,6 @@
 
 import { causeTitle } from '../authority/concerns/titles.js';
 import { noticeKinds, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
-import type { Language } from '../authority/subscribers/details.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import type { LeapTable } from '../time/leap-table.js';
@@ -11,6 +10,7 @@ import { taiNs } from '../time/types.js';
 import { formatJst, formatUtc } from '../time/utc-label.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';
+import type { Language } from '../base/language.js';
 
 /** A notice with what lies behind it. */
 export interface NoticeRecord {

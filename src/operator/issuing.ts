@@ -19,8 +19,7 @@ import { formatIdentity, type Identity } from '../verify/identity.js';
 import type { MemberRole } from '../verify/members/membership.js';
 import { certificatesIn, CredentialError } from './credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
-
-const DAY_S = 86_400;
+import { DAY_S } from '../time/types.js';
 
 export interface AuthorityRequest {
   readonly directory: string;

@@ -1,12 +1,11 @@
 /** The log as the people of a subscriber can read it: of one of their devices the evidence, and nothing in between. */
 
-import { NS_PER_S } from '../time/types.js';
+import { DAY } from '../time/types.js';
 import { integerOf, recordOf } from '../verify/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '../wire/past-audits.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
 
-const DAY = 86_400n * NS_PER_S;
 /** Most searches want only the next record, so pages start small. */
 const FIRST_PAGE = 4;
 const PAGE = 256;

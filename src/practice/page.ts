@@ -1,11 +1,11 @@
 /** A version of the TAA policy as one HTML file for any web server: nothing is loaded, nothing runs, and every text stays text. */
 
-import type { Language } from '../authority/subscribers/details.js';
 import { colours } from '../report/rendering/colours.js';
-import { escapeHtml } from '../report/rendering/html.js';
 import { civilFromDays } from '../time/utc-label.js';
 import { readSource, type Section } from './source.js';
 import type { PracticeText, Revision, Version } from './version.js';
+import type { Language } from '../base/language.js';
+import { escapeHtml } from '../base/safe-text.js';
 
 const words = {
   ja: {

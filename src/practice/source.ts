@@ -4,9 +4,9 @@
  * braces for one.
  */
 
-import type { Language } from '../authority/subscribers/details.js';
 import { items } from './items.js';
 import { variableNames, variables, type Terms, type VariableName } from './terms.js';
+import type { Language } from '../base/language.js';
 
 /** Some hundred printed pages. */
 export const MAX_SOURCE_BYTES = 1_000_000;

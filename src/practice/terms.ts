@@ -2,9 +2,9 @@
 
 import type { AuditPolicy } from '../authority/model.js';
 import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
-import type { Language } from '../authority/subscribers/details.js';
 import { formatNs } from '../time/length-text.js';
 import { NS_PER_S } from '../time/types.js';
+import type { Language } from '../base/language.js';
 
 /** Lengths in ns. */
 export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {

@@ -3,12 +3,13 @@
  * version names the one before. It holds what was written and what that became, so that no later program can change what it says.
  */
 
-import { languages, type Language } from '../authority/subscribers/details.js';
+import { languages } from '../authority/subscribers/details.js';
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, isMap, orNull, type CborReader } from '../base/cbor-reader.js';
 import type { Day } from '../register/entry.js';
 import { faultsOf, filled, MAX_SOURCE_BYTES, readSource, statedBy } from './source.js';
 import { variables, type Terms } from './terms.js';
+import type { Language } from '../base/language.js';
 
 export interface PracticeText {
   readonly language: Language;

@@ -2,7 +2,6 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Language } from '../authority/subscribers/details.js';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { readNamedText } from '../files/named-file.js';
@@ -13,6 +12,7 @@ import { decodeVersion, type PracticeText, type RegisteredVersion } from '../pra
 import { entriesOf, type KnownEntry } from '../operator/register/entries.js';
 import type { Connected } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import type { Language } from '../base/language.js';
 
 export type Written = Omit<PracticeText, 'text'>;
 

@@ -7,6 +7,7 @@ import type { ClockQuestion } from '../history/past-clocks.js';
 import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
 import { firstAt, scannedLog, type ReadLeaves } from './scan.js';
+import { HOUR } from '../time/types.js';
 
 export interface Found {
   readonly rows: (question: AuditQuestion) => Promise<AuditAnswer>;
@@ -17,8 +18,6 @@ export interface Found {
 /** Rows that cross from the thread of the history at once: more would keep this one from its heartbeats. */
 const ROWS = 500;
 const POSITIONS = 10_000;
-/** Between a measurement and its record lies less. */
-const HOUR = 3_600_000_000_000n;
 
 /** @param size of the log up to the named leaf */
 export function indexedLog(read: ReadLeaves, found: Found, size: number): ReportLog {
@@ -32,6 +31,7 @@ export function indexedLog(read: ReadLeaves, found: Found, size: number): Report
         end: await firstAt(scanned.leaf, to, size),
       }),
     audits: async (devices, window, take) => {
+      // Between a measurement and its record lies less.
       const period = { from: window.from - HOUR, to: window.to + HOUR };
       for (const device of devices)
         for (let from: number | null = 0; from !== null;) {

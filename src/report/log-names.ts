@@ -1,7 +1,7 @@
 /** Finds the names that a report is shown with. They lie beside the log, and some may be erased. */
 
 import { orderIn } from '../authority/orders/index.js';
-import { decodeDetails, type Language } from '../authority/subscribers/details.js';
+import { decodeDetails } from '../authority/subscribers/details.js';
 import { hexOf } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
 import type { CborMap } from '../base/cbor.js';
@@ -10,6 +10,7 @@ import { decodeUnits } from '../verify/moment/units.js';
 import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';
+import type { Language } from '../base/language.js';
 
 /** A detached body by its hash; null if it is not kept any more. */
 export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;

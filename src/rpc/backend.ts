@@ -18,7 +18,6 @@ import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
 import type { People } from '../verify/members/people.js';
 import type { RecordedReport } from '../verify/report-receipt.js';
 import type { ClockReading } from '../time/types.js';
-import type { Complete } from '../wire/complete.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
 import type { SubscriberDeliveries } from '../history/deliveries.js';
 import type { TestMailResponse__Output } from '../wire/gen/taa/v1/TestMailResponse.js';
@@ -27,6 +26,16 @@ import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js'
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DoubtSource } from './doubts.js';
+
+/**
+ * A message with all of its fields, as whoever builds it hands it over: after a field was added to proto/, the compiler says where its
+ * value is missing. `Output` is the generated type of the message as it is received.
+ */
+type Complete<Output> = Output extends Uint8Array
+  ? Uint8Array
+  : Output extends object
+    ? { [Field in keyof Output]: Complete<Output[Field]> }
+    : Output;
 
 /** Who is calling, as proven by the TLS handshake. */
 export interface Caller {

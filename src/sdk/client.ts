@@ -11,8 +11,7 @@ import { endWarning } from '../verify/certificate-end.js';
 import { CertificateStore } from './certificate-store.js';
 import { probeDirectory } from './durable-file.js';
 import { FailureStore, failureOf } from './failure-store.js';
-import { DisciplinedClock } from './core/disciplined-clock.js';
-import type { ServedTime } from './core/disciplined-clock.js';
+import { DisciplinedClock, type ServedTime } from './core/disciplined-clock.js';
 import type {
   ClientEffect,
   ClientEvent,
@@ -30,15 +29,13 @@ import { ClientSession } from './core/session.js';
 import { OwnClock } from './own-clock.js';
 import { SdkError, sdkErrorCode } from './errors.js';
 import { monotonicNow, readLocalClocks } from './local-clocks.js';
-import { Listeners } from './listeners.js';
-import type { ClientState, Listener, TsaClientEvents } from './listeners.js';
+import { Listeners, type ClientState, type Listener, type TsaClientEvents } from './listeners.js';
 import { MissedCertificates } from './missed-certificates.js';
 import { NewestCertificate } from './newest-certificate.js';
 import type { NodeChannel, SessionStream } from './node-channel.js';
 import { NoticeBox } from './notice-box.js';
 import { FIRST_SURVEY_MS, Nodes } from './nodes.js';
-import { checkOptions } from './options.js';
-import type { CheckedOptions, ConnectOptions } from './options.js';
+import { checkOptions, type CheckedOptions, type ConnectOptions } from './options.js';
 import { untilPermitted } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
 import { SoleUse } from './sole-use.js';
@@ -46,7 +43,7 @@ import { StopStore } from './stop-store.js';
 import { StoreLock } from './store-lock.js';
 import { TICK_MS, everyTick } from './ticks.js';
 import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
-import { NS_PER_MS, durNs } from '../time/types.js';
+import { NS_PER_MS, durNs, DAY_MS } from '../time/types.js';
 import { formatUtcOf } from '../time/utc-label.js';
 
 /**
@@ -56,7 +53,6 @@ import { formatUtcOf } from '../time/utc-label.js';
  */
 const SURVEY_MS = 60_000;
 const LONGEST_SURVEY_MS = 8 * SURVEY_MS;
-const DAY_MS = 86_400_000;
 
 /** Shared by the clients of a program. */
 const verifier = rememberingVerifier(nodeVerifier);

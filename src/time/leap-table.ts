@@ -10,12 +10,10 @@
 
 import { sha1Words } from './sha1.js';
 import { MAX_LINE, plainText, UTF_16, type FileRules } from './transfer-text.js';
-import { NS_PER_S, taiNs, type TaiNs } from './types.js';
+import { NS_PER_S, taiNs, type TaiNs, SECONDS_PER_DAY } from './types.js';
 
 /** 1900-01-01 (NTP) to 1970-01-01 (POSIX), seconds. */
 export const NTP_TO_POSIX_S = 2_208_988_800n;
-
-const SECONDS_PER_DAY = 86_400n;
 
 export interface LeapEntry {
   /** 00:00:00 UTC from which the offset holds, seconds since 1970 without leap seconds (POSIX count). */
@@ -211,11 +209,6 @@ export function taiMinusUtcAtPosix(posixSeconds: bigint, table: LeapTable): numb
     if (entry !== undefined && posixSeconds >= entry.posixSeconds) return entry.taiMinusUtc;
   }
   return table.entries[0].taiMinusUtc;
-}
-
-/** TAI − UTC at a UTC second given as NTP count (era already unfolded: seconds since 1900). */
-export function taiMinusUtcAtNtp(ntpSeconds: bigint, table: LeapTable): number {
-  return taiMinusUtcAtPosix(ntpSeconds - NTP_TO_POSIX_S, table);
 }
 
 /** The TAI instant of a POSIX time in nanoseconds (a host's CLOCK_REALTIME, NTP after removing its epoch). */

@@ -1,10 +1,9 @@
 /** Calendar months in UTC, written `2026-11`. A month is counted from the year 0, so that the next one is one more. */
 
 import { civilFromDays, daysFromCivil } from './utc-label.js';
+import { SECONDS_PER_DAY } from './types.js';
 
 export type Month = number;
-
-const SECONDS_PER_DAY = 86_400n;
 
 /** Null for anything but a month of the years 1972 to 9998, in which UTC as it is now exists. */
 export function parseMonth(text: string): Month | null {

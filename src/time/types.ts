@@ -27,6 +27,18 @@ export const NS_PER_S = 1_000_000_000n;
 export const NS_PER_MS = 1_000_000n;
 export const NS_PER_US = 1_000n;
 
+/** In nanoseconds, like every length of time whose name states no unit. A day has no leap second here. */
+export const MINUTE = 60n * NS_PER_S;
+export const HOUR = 60n * MINUTE;
+export const DAY = 24n * HOUR;
+export const SECONDS_PER_DAY = 86_400n;
+
+/** For POSIX times and timers, which are numbers. */
+export const HOUR_S = 3_600;
+export const DAY_S = 24 * HOUR_S;
+export const HOUR_MS = 1_000 * HOUR_S;
+export const DAY_MS = 24 * HOUR_MS;
+
 /** An instant that is only known to lie between two bounds: `earliest ≤ truth ≤ latest`. */
 export interface TaiInterval {
   readonly earliest: TaiNs;

@@ -7,7 +7,7 @@
  */
 
 import { builtinLeapTable, taiMinusUtcAt, taiMinusUtcAtPosix, type LeapTable } from './leap-table.js';
-import { NS_PER_S, taiNs, type TaiNs } from './types.js';
+import { NS_PER_S, taiNs, type TaiNs, SECONDS_PER_DAY } from './types.js';
 
 /** Fields of a UTC instant. */
 export interface UtcParts {
@@ -25,7 +25,6 @@ export interface UtcParts {
   readonly taiMinusUtc: number;
 }
 
-const SECONDS_PER_DAY = 86_400n;
 const JST_OFFSET_S = 9n * 3600n;
 
 /** Rounds towards minus infinity; `b` positive. */

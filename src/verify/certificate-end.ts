@@ -1,9 +1,9 @@
 /** The warning before a certificate expires: one rule for nodes and TSAs. */
 
 import type { PosixSeconds } from '../base/calendar.js';
+import { DAY_S } from '../time/types.js';
 
 const WARNING_DAYS = 60;
-const DAY_S = 86_400;
 
 /** Whole days, rounded down; negative once it has ended. */
 export const daysLeft = (notAfter: PosixSeconds, now: PosixSeconds): number =>

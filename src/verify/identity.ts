@@ -63,7 +63,4 @@ export function parseIdentity(uri: string): Identity {
   return { clusterId, role, name };
 }
 
-export const sameIdentity = (a: Identity, b: Identity): boolean =>
-  a.clusterId === b.clusterId && a.role === b.role && a.name === b.name;
-
 const quote = (text: string): string => JSON.stringify(text.slice(0, 120));

@@ -347,8 +347,6 @@ export const reasons = {
 
 export type ErrorReason = keyof typeof reasons;
 
-export const reasonNames = Object.keys(reasons) as readonly ErrorReason[];
-
 export const isErrorReason = (text: string): text is ErrorReason => Object.hasOwn(reasons, text);
 
 export const reasonInfo = (reason: ErrorReason): ReasonInfo => reasons[reason];

@@ -3,32 +3,19 @@
  * the same data give the same file. Everything is black, grey and hatching: drawings are printed and copied.
  */
 
+import { escapeHtml } from '../../base/safe-text.js';
+
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 
 /** One element with its children, already rendered. */
 export type Svg = string;
-
-const escapes: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&apos;',
-};
-
-/** Text as XML carries it; control characters, which XML cannot carry, become a replacement character. */
-export const escapeXml = (text: string): string =>
-  text
-    .replace(/[&<>"']/g, (char) => escapes[char] ?? char)
-    // eslint-disable-next-line no-control-regex -- control characters are what is looked for
-    .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd');
 
 const numberOf = (value: number): string => (Math.round(value * 10) / 10).toString();
 
 export function element(name: string, attributes: Attributes, ...children: readonly Svg[]): Svg {
   const rendered = Object.entries(attributes)
     .filter((entry): entry is [string, string | number] => entry[1] !== undefined)
-    .map(([key, value]) => ` ${key}="${typeof value === 'number' ? numberOf(value) : escapeXml(value)}"`)
+    .map(([key, value]) => ` ${key}="${typeof value === 'number' ? numberOf(value) : escapeHtml(value)}"`)
     .join('');
   return children.length === 0
     ? `<${name}${rendered}/>`
@@ -57,7 +44,7 @@ export function text(x: number, y: number, content: string, style: TextStyle = {
       fill: grey ? '#555' : undefined,
       transform: upright ? `rotate(-90 ${numberOf(x)} ${numberOf(y)})` : undefined,
     },
-    escapeXml(content),
+    escapeHtml(content),
   );
 }
 
@@ -149,7 +136,7 @@ export function document(
     // As one text: a drawing of a month has more parts than a call takes arguments.
     [
       '',
-      element('title', {}, escapeXml(title)),
+      element('title', {}, escapeHtml(title)),
       element('defs', {}, arrow, ...definitions),
       element('rect', { width, height, fill: '#fff' }),
       ...content,

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { bytesOf, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import type { EntryFacts } from '../../compliance/core/cluster-facts.js';
-import { dateOf, languages } from '../../compliance/core/finding.js';
+import { dateOf } from '../../compliance/core/finding.js';
 import { encodeManifest, summaryOf } from '../../compliance/core/manifest.js';
 import { pageNames, pageOf } from '../../compliance/core/page.js';
 import { DIAGRAM, type ExportedEntry } from '../../compliance/core/page-parts.js';
@@ -20,6 +20,7 @@ import { formatTlogProof } from '../../verify/log/tlog-proof.js';
 import { clockDiagram, type ClockDiagramInput } from '../clock-charts/diagram.js';
 import { checkpointIn, provenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
 import { viewRecord } from '../record-view.js';
+import { languages } from '../../base/language.js';
 
 export const MANIFEST = 'MANIFEST';
 

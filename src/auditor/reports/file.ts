@@ -7,11 +7,11 @@ import { csvOf } from '../../report/rendering/csv.js';
 import { madeAt } from '../../report/rendering/figures.js';
 import { fontWarning } from '../../report/rendering/font.js';
 import { htmlOf } from '../../report/rendering/html.js';
-import type { Language } from '../../report/rendering/names.js';
 import { textOf } from '../../report/rendering/page.js';
 import { reportPage } from '../../report/rendering/report-page.js';
 import { subjectOf } from '../../operator/units.js';
 import type { Reports } from './log.js';
+import type { Language } from '../../base/language.js';
 
 export interface FileWanted {
   readonly format: 'pdf' | 'html' | 'csv' | 'cbor';

@@ -4,7 +4,7 @@ import { decodeDetails } from '../../authority/subscribers/details.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { MonthlyReport } from '../../report/core/format.js';
-import type { DeviceNames, Language, ReportNames } from '../../report/rendering/names.js';
+import type { DeviceNames, ReportNames } from '../../report/rendering/names.js';
 import { formatMonth, parseMonth, type Month } from '../../time/month.js';
 import { trustOfGenesis } from '../../verify/certificate/bundle.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -17,6 +17,7 @@ import { CliError, exitCodes } from '../../operator/errors.js';
 import { clientsOf } from '../../operator/answers.js';
 import { unitsOf, subjectOf } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
+import type { Language } from '../../base/language.js';
 
 /** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
 export async function ownReports(

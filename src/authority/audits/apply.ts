@@ -32,7 +32,6 @@ import {
   type SessionState,
   type State,
 } from '../state.js';
-import { interruptionAt } from '../subscribers/interruptions.js';
 import { audited, standingFields } from './standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
 import { factsBody } from './measurement-facts.js';
@@ -40,6 +39,7 @@ import type { Testimony } from '../commands/node-commands.js';
 import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
 import type { Turn } from '../apply-context.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
+import { interruptionAt } from '../subscribers/interruption-state.js';
 
 type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
 

@@ -10,7 +10,7 @@
  */
 
 import { insideLimit, outsideLimit } from '../../time/interval.js';
-import { NS_PER_MS, NS_PER_S, clockReason, durNs, type DurNs } from '../../time/types.js';
+import { NS_PER_MS, NS_PER_S, clockReason, durNs, type DurNs, SECONDS_PER_DAY } from '../../time/types.js';
 import type { AuditPolicy, AuditSample, AuditVerdict, Judgement, MeasurementFacts } from '../model.js';
 
 export { clockReason };
@@ -33,8 +33,6 @@ export type InconclusiveReason =
 
 /** How far the two clocks may drift apart between the first and the last exchange of one measurement. */
 export const DRIFT_ALLOWANCE: DurNs = durNs(NS_PER_MS);
-
-const SECONDS_PER_DAY = 86_400n;
 
 /** What a measurement is judged by. */
 export interface Standard {

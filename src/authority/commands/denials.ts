@@ -1,6 +1,6 @@
 /** Denied access, on record without a flood: one record per minute, identity and reason, and none is lost from the count. */
 
-import { taiNs, NS_PER_S } from '../../time/types.js';
+import { taiNs, MINUTE } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
 import { recordDailyDoubtRoot } from '../doubts.js';
 import { accept, type CommandOutcome } from '../refusals.js';
@@ -12,8 +12,6 @@ import type { Testimony } from './node-commands.js';
 import type { Turn } from '../apply-context.js';
 import { lookAfterTroubles } from '../subscribers/alerts.js';
 import { lapseWaiting } from '../approval/waiting-orders.js';
-
-const MINUTE = 60n * NS_PER_S;
 
 export function applyDenied(
   turn: Turn,

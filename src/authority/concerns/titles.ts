@@ -1,8 +1,8 @@
 /** What a concern and its cause are called, in the same words in notices, on the console and in reports. */
 
 import { incidentCauses } from '../../register/incidents.js';
-import type { Language } from '../subscribers/details.js';
 import { concerns } from './table.js';
+import type { Language } from '../../base/language.js';
 
 type Words = Readonly<Record<Language, string>>;
 

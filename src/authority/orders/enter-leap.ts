@@ -5,8 +5,8 @@ import type { LeapEntry } from '../model.js';
 import { accept } from '../refusals.js';
 import { MAX_LEAP_ENTRIES } from '../state.js';
 import { orderKind } from './kind.js';
+import { SECONDS_PER_DAY } from '../../time/types.js';
 
-const DAY_S = 86_400n;
 /** Year 2100, POSIX seconds. */
 const MAX_MIDNIGHT = 4_102_444_800n;
 
@@ -14,8 +14,8 @@ const MAX_MIDNIGHT = 4_102_444_800n;
 const midnight: Field<bigint> = {
   read: (reader, key) => {
     const value = reader.int64(key);
-    const isDay = value >= 0n && value < MAX_MIDNIGHT && value % DAY_S === 0n;
-    if (isDay && civilFromDays(Number(value / DAY_S)).day === 1) return value;
+    const isDay = value >= 0n && value < MAX_MIDNIGHT && value % SECONDS_PER_DAY === 0n;
+    if (isDay && civilFromDays(Number(value / SECONDS_PER_DAY)).day === 1) return value;
     const detail = 'a leap second ends a UTC month: 00:00:00 UTC of the first of the next';
     throw new CborError('outOfRange', key, detail);
   },

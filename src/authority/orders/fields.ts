@@ -4,7 +4,7 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { bytes, text, type Field } from '../../verify/order-fields.js';
 import type { AuditPolicy } from '../model.js';
 import { encodeAuditPolicy, readAuditOverrides } from '../policy.js';
-import { serviceScopes, type ServiceScope } from '../subscribers/interruptions.js';
+import { serviceScopes, type ServiceScope } from '../subscribers/interruption-state.js';
 
 export const device = text({ min: 1, max: 64 });
 export const node = text({ min: 1, max: 64 });

@@ -5,7 +5,7 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs } from '../../time/types.js';
+import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs, HOUR, DAY } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
 import { everybody } from './entry-notices.js';
 import { memberInForce } from '../members/members.js';
@@ -14,8 +14,6 @@ import { tell } from './outbox.js';
 import { openIncident } from '../entries/register.js';
 import type { Turn } from '../apply-context.js';
 
-const HOUR = 3_600n * NS_PER_S;
-const DAY = 24n * HOUR;
 /** A clock that finds back within this was disturbed, and not wrong. */
 const BRIEF = 300n * NS_PER_S;
 /** Ends that are told at once within one day. */

@@ -5,12 +5,12 @@
 
 import { encode, type CborObject, type CborValue } from '../../base/cbor.js';
 import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
+import type { Language } from '../../base/language.js';
 
 export const MAX_CONTACTS = 16;
 const LIMITS = { maxBytes: 16_384, maxDepth: 3 };
 
 export const languages = ['ja', 'en'] as const;
-export type Language = (typeof languages)[number];
 
 /** How somebody is told: by e-mail, or by a signed request to a server of the subscriber. */
 export const contactWays = ['email', 'webhook'] as const;

@@ -15,27 +15,7 @@ import { refuse, type CommandRefusal } from '../refusals.js';
 import { restricted, restrictionFields } from '../audits/standing.js';
 import { MAX_DEVICES, type DeviceState, type State } from '../state.js';
 import type { Turn } from '../apply-context.js';
-
-export const serviceScopes = ['all', 'site', 'subscriber', 'device'] as const;
-
-/** What is interrupted. `name` is empty for everything. */
-export interface ServiceScope {
-  readonly of: (typeof serviceScopes)[number];
-  readonly name: string;
-}
-
-export interface Interruption {
-  /** Of the order: its number for people. */
-  readonly leaf: LeafIndex;
-  readonly scope: ServiceScope;
-  readonly from: TaiNs;
-  /** When it ends by itself; null: when somebody orders it. */
-  readonly until: TaiNs | null;
-  /** The service ends for good. */
-  readonly isFinal: boolean;
-  readonly reason: string;
-  readonly hasBegun: boolean;
-}
+import type { ServiceScope, Interruption } from './interruption-state.js';
 
 /** Of the same scope. More than one only follow each other. */
 const MAX_OF_SCOPE = 4;
@@ -44,10 +24,6 @@ export const MAX_INTERRUPTIONS = MAX_OF_SCOPE * (2 * MAX_DEVICES + 256);
 
 const concerns = ({ of, name }: ServiceScope, { id, subscriber }: Device): boolean =>
   of === 'all' || (of === 'subscriber' && name === subscriber) || (of === 'device' && name === id);
-
-/** The interruption in force at a site, whose nodes measure nobody then; undefined if there is none. */
-export const interruptionAt = ({ interruptions }: State, site: string): Interruption | undefined =>
-  interruptions.find(({ scope, hasBegun }) => hasBegun && scope.of === 'site' && scope.name === site);
 
 const interruptionOf = ({ interruptions }: State, device: Device): Interruption | undefined =>
   interruptions.find(({ scope, hasBegun }) => hasBegun && concerns(scope, device));

@@ -7,10 +7,10 @@ import type { LeafIndex } from '../../audit/types.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { versionOfNotice, type NoticeFacts, type NoticeKind } from './notice-kinds.js';
 import { recordLapsed } from './lapsed-notices.js';
-import type { Language } from './details.js';
 import type { SubscriberState } from './subscribers.js';
 import type { Trouble } from './alerts.js';
 import type { Turn } from '../apply-context.js';
+import type { Language } from '../../base/language.js';
 
 /** How long a notice is owed to whom it does not reach. */
 export const OWED_FOR = 30n * 86_400n * NS_PER_S;

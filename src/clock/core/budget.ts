@@ -6,10 +6,10 @@
  */
 
 import { tuning, type ClockProfile } from './profile.js';
+import { HOUR } from '../../time/types.js';
 
 /** One request, in thousandths. */
 const ONE = 1000n;
-const HOUR_NS = 3_600_000_000_000n;
 
 export interface Budget {
   readonly milliTokens: bigint;
@@ -24,7 +24,7 @@ export function refill(budget: Budget, profile: ClockProfile, wallNs: bigint): B
   const elapsed = wallNs - budget.updatedWallNs;
   // After the wall clock was set back, refilling must not pause until it has caught up.
   if (elapsed < 0n) return { milliTokens: budget.milliTokens, updatedWallNs: wallNs };
-  const gained = (elapsed * BigInt(profile.budgetPerHour) * ONE) / HOUR_NS;
+  const gained = (elapsed * BigInt(profile.budgetPerHour) * ONE) / HOUR;
   // Keep the old instant if nothing was gained. Otherwise frequent calls would never fill the bucket.
   if (gained === 0n) return budget;
   const full = BigInt(profile.budgetBurst) * ONE;
@@ -52,7 +52,7 @@ export function waitFor(budget: Budget, profile: ClockProfile, questions: number
   const missing = BigInt(questions) * ONE - budget.milliTokens;
   if (missing <= 0n) return 0n;
   const perHour = BigInt(profile.budgetPerHour) * ONE;
-  return (missing * HOUR_NS + perHour - 1n) / perHour;
+  return (missing * HOUR + perHour - 1n) / perHour;
 }
 
 /** Questions left, for status. */

@@ -3,7 +3,7 @@
  * this file (those of the comparison among peers in ./peers.ts), each with its unit and the reason for its value.
  */
 
-import { NS_PER_MS, NS_PER_S, NS_PER_US } from '../../time/types.js';
+import { NS_PER_MS, NS_PER_S, NS_PER_US, MINUTE } from '../../time/types.js';
 
 export type ProfileName = 'public-nict' | 'leased' | 'lab';
 
@@ -45,8 +45,6 @@ export interface ClockProfile {
   /** An innovation below this is never suspicious. */
   readonly innovationFloorNs: bigint;
 }
-
-const MINUTE = 60n * NS_PER_S;
 
 const publicNict: ClockProfile = {
   name: 'public-nict',

@@ -9,8 +9,8 @@ import { asText } from '../../base/cbor-reader.js';
 import { outcomes, readFields, type Day, type EntryFields, type Outcome } from '../../register/entry.js';
 import { entryKindNames, firstStage, type EntryKind } from '../../register/kinds.js';
 import type { EntryFacts } from './cluster-facts.js';
-import { DAY } from './finding.js';
 import type { Past, PastRecord } from './past.js';
+import { DAY_S } from '../../time/types.js';
 
 interface Signatures {
   /** Who proposed it, and then who approved it. Empty for an incident that began by itself. */
@@ -108,7 +108,7 @@ export const lastStepOf = ({ steps }: EntryHistory): Step => steps.at(-1) ?? ste
 export const fieldsOf = ({ steps }: EntryHistory): Partial<EntryFields> =>
   steps.reduce<Partial<EntryFields>>((all, { fields }) => ({ ...all, ...fields }), {});
 
-export const dayOf = (time: PosixSeconds): Day => Math.floor(time / DAY);
+export const dayOf = (time: PosixSeconds): Day => Math.floor(time / DAY_S);
 
 type Filed = Pick<EntryFacts, 'number' | 'kind' | 'sites' | 'documents' | 'erased'>;
 

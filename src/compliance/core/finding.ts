@@ -6,13 +6,13 @@ import { civilFromDays } from '../../time/utc-label.js';
 import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
 import type { Histories } from './entry-history.js';
 import type { Past, PastRecord } from './past.js';
+import { DAY_S } from '../../time/types.js';
+import type { Language } from '../../base/language.js';
 
 /** From the best to the worst. */
 export const colours = ['green', 'amber', 'red'] as const;
 export type Colour = (typeof colours)[number];
 
-export const languages = ['en', 'ja'] as const;
-export type Language = (typeof languages)[number];
 export type Words = Readonly<Record<Language, string>>;
 
 /**
@@ -147,17 +147,15 @@ export const policyChange = ({ facts }: Scene): string =>
 // ---- lengths and values in sentences -------------------------------------------------------------------------------
 
 /** Unit: s. */
-export const HOUR = 3_600;
-export const DAY = 24 * HOUR;
-export const YEAR = 366 * DAY;
+export const YEAR = 366 * DAY_S;
 
 export function dateOf(time: PosixSeconds): string {
-  const { year, month, day } = civilFromDays(Math.floor(time / DAY));
+  const { year, month, day } = civilFromDays(Math.floor(time / DAY_S));
   return [year, month, day].map((part) => String(part).padStart(2, '0')).join('-');
 }
 
 /** @param day since 1970-01-01 */
-export const dayText = (day: number): string => dateOf(day * DAY);
+export const dayText = (day: number): string => dateOf(day * DAY_S);
 
 export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
 

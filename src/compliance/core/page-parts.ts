@@ -3,12 +3,13 @@
 import { isDrill } from '../../register/drills.js';
 import { LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../register/doubtful-files.js';
 import { entryKinds } from '../../register/kinds.js';
-import { escapeHtml } from '../../report/rendering/html.js';
 import { attemptsIn } from './checks/drills.js';
 import type { EntryFacts } from './cluster-facts.js';
 import type { EntryHistory } from './entry-history.js';
-import { basisWords, dateOf, signedBy, type Basis, type Language } from './finding.js';
+import { basisWords, dateOf, signedBy, type Basis } from './finding.js';
 import type { Table } from './table.js';
+import type { Language } from '../../base/language.js';
+import { escapeHtml } from '../../base/safe-text.js';
 
 export const DIAGRAM = 'diagram.svg';
 

@@ -2,8 +2,7 @@
 
 import { posixLabel } from '../../base/calendar.js';
 import { colours as inks } from '../../report/rendering/colours.js';
-import { escapeHtml } from '../../report/rendering/html.js';
-import { bases, basisWords, colours, type Colour, type Finding, type Language } from './finding.js';
+import { bases, basisWords, colours, type Colour, type Finding } from './finding.js';
 import {
   basisHtml,
   configurationHtml,
@@ -13,6 +12,8 @@ import {
   type Entries,
 } from './page-parts.js';
 import { colourAt, countOf, greenBy, type JudgedRow, type Table } from './table.js';
+import type { Language } from '../../base/language.js';
+import { escapeHtml } from '../../base/safe-text.js';
 
 export const pageNames: Readonly<Record<Language, string>> = { ja: 'index.html', en: 'index.en.html' };
 

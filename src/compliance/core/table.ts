@@ -9,7 +9,6 @@ import { sitesOf, type ClusterFacts } from './cluster-facts.js';
 import { forgottenCeremonies, historiesIn, withFilingDays } from './entry-history.js';
 import {
   colours,
-  DAY,
   needsVersion6,
   weakestOf,
   worstOf,
@@ -22,6 +21,7 @@ import {
 import type { Past } from './past.js';
 import { rankOf } from './remedies.js';
 import type { Row, Scheme } from './scheme.js';
+import { DAY_S } from '../../time/types.js';
 
 export interface Table {
   readonly title: Words;
@@ -74,7 +74,7 @@ export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table 
 }
 
 /** By then the report on its last month is through. */
-const RETIRED_AFTER = 90 * DAY;
+const RETIRED_AFTER = 90 * DAY_S;
 const STOPS = 256;
 
 /** A device that was measured stays registered for ever. One that is stopped for long has left, and is owed no drill and no contract. */

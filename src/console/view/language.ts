@@ -1,7 +1,9 @@
 /** The languages of the console. */
 
+import type { Language } from '../../base/language.js';
+
 export const languages = ['en', 'ja'] as const;
-export type Language = (typeof languages)[number];
+export type { Language };
 
 export type InBoth<Words> = Readonly<Record<Language, Words>>;
 

@@ -12,6 +12,7 @@ import type { Notifier } from '../../node/environment.js';
 import type { Letter } from '../../node/sessions/notice-renderer.js';
 import { DeliveryAlarms, type Waiting } from './alarms.js';
 import type { Attachment, Attempt, Failure, Transport } from './transport.js';
+import { HOUR_MS, DAY_MS } from '../../time/types.js';
 
 /** What the dispatcher needs of its node. */
 export interface DispatcherHost {
@@ -35,8 +36,6 @@ export interface DispatcherHost {
 type Way = Contact['way'];
 
 const POLL_MS = 1_000;
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 /** For each transport, so that a mail server that takes minutes to answer holds up no webhook. */
 const MAX_IN_FLIGHT = 8;
 /** Then an hour. Greylisting lets a second attempt through after some minutes. */

@@ -5,14 +5,14 @@
 
 import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
-import { DAY } from '../../compliance/core/finding.js';
 import type { Notifier } from '../../node/environment.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '../process/failure.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';
+import { DAY_S } from '../../time/types.js';
 
-const WEEK = 7 * DAY;
+const WEEK = 7 * DAY_S;
 
 const keyOf = ({ entry, finding }: DueEntry): string => `${entry} ${finding.colour}`;
 

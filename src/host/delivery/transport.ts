@@ -1,7 +1,7 @@
 /** The interface between the dispatcher and the transports that send notices: SMTP and webhooks. */
 
-import type { Language } from '../../authority/subscribers/details.js';
 import type { Letter } from '../../node/sessions/notice-renderer.js';
+import type { Language } from '../../base/language.js';
 
 /** Why an attempt failed. */
 export interface Failure {

@@ -7,9 +7,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import { daysLeft, endWarning } from '../../verify/certificate-end.js';
 import { parseCertificate } from '../../base/x509.js';
 import type { Notifier } from '../../node/environment.js';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { HOUR_MS, DAY_MS } from '../../time/types.js';
 
 const certificates = {
   tls: {

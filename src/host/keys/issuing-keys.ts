@@ -16,9 +16,9 @@ import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openAside } from './credentials-renewal.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../process/failure.js';
+import { DAY_MS } from '../../time/types.js';
 
 const LOOK_MS = 5_000;
-const DAY_MS = 86_400_000;
 
 /** What the log says of this node's issuing keys. */
 export interface OrderedKeys {

@@ -1,9 +1,10 @@
 /** Something that a node does a while after its start and then once a day, and tries again until it is done. */
 
+import { DAY_MS } from '../../time/types.js';
+
 /** A node that keeps crashing does not fill the log, and one that starts has its clock by then. */
 const FIRST_MS = 60_000;
 const RETRY_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 export class DailyTurn {
   readonly #work: (closed: AbortSignal) => Promise<boolean>;

@@ -6,9 +6,10 @@ import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
 import { decodeReport, reportHash } from '../../report/core/format.js';
 import { csvOf } from '../../report/rendering/csv.js';
 import { madeAt } from '../../report/rendering/figures.js';
-import type { Language, ReportNames } from '../../report/rendering/names.js';
+import type { ReportNames } from '../../report/rendering/names.js';
 import { pdfOf } from '../../report/rendering/pdf.js';
 import { reportPage } from '../../report/rendering/report-page.js';
+import type { Language } from '../../base/language.js';
 
 /** What the thread is started with. */
 export interface ToRender {

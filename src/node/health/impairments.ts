@@ -1,7 +1,6 @@
 /** Why a node does not do all of its work, as its parts and its clock say at this moment. */
 
 import type { Authority } from '../../authority/api.js';
-import type { ServiceScope } from '../../authority/subscribers/interruptions.js';
 import type { ClockReading } from '../../time/types.js';
 import { memberOf } from '../../verify/members/membership.js';
 import type { Refusal } from '../../wire/messages.js';
@@ -9,6 +8,7 @@ import { clockRefusal, issuerRefusal, leapRefusal } from '../sessions/admission.
 import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-watch.js';
 import { aloneRefusal } from '../recovery/survivor.js';
 import type { Foundation } from '../components.js';
+import type { ServiceScope } from '../../authority/subscribers/interruption-state.js';
 
 /**
  * Reasons of the closed list; none when it does. `/readyz`, the health service, `taactl status` and the metrics all say this.

@@ -3,7 +3,7 @@
  * once, further ones once a minute, as a count: otherwise each would cost the cluster a log entry.
  */
 
-import { NS_PER_S, type MonoNs } from '../../time/types.js';
+import { type MonoNs, MINUTE } from '../../time/types.js';
 
 export interface Denial {
   readonly identity: string;
@@ -12,9 +12,6 @@ export interface Denial {
   readonly address: string | undefined;
 }
 
-const MINUTE = 60n * NS_PER_S;
-/** For reading, which is no incident, and which some programs do all day. */
-export const HOUR = 60n * MINUTE;
 /** Different denials that are counted at a time. Beyond that, each one is recorded. */
 const MOST = 256;
 

@@ -14,7 +14,6 @@ import { DevicesOnRecord, type DeviceOnRecord } from './devices-on-record.js';
 import {
   reportVersionFor,
   type Correction,
-  type MonthlyReport,
   type ReportContent,
   type ReportVersion,
   type Span,
@@ -230,9 +229,6 @@ export class Circumstances {
       .map(({ leaf, recorded, details }) => ({ leaf, recorded, details }));
   }
 }
-
-/** What a report says about itself. */
-export type ReportName = Pick<MonthlyReport, 'subscriber' | 'month'>;
 
 const isSame = (a: Standard, b: Standard): boolean =>
   a.limit === b.limit &&

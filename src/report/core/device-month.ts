@@ -1,18 +1,45 @@
 /** The result of one device: its audits of a month in the order of their numbers, summed up as they pass by. */
 
-import type { AuditRow } from '../../history/audit-row.js';
-import { instantOf, reasonOf, resultOf, type AuditResult } from '../../history/audit-row.js';
-import { durNs, taiNs, type TaiNs } from '../../time/types.js';
+import { type AuditRow, instantOf, reasonOf, resultOf, type AuditResult } from '../../history/audit-row.js';
+import { durNs, taiNs, type TaiNs, DAY, type DurNs } from '../../time/types.js';
 import { doubtsAbout, type Doubt } from '../../verify/doubts/doubt.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
-import { Extents } from './extent.js';
-import type { DeviceDay, DeviceReport, Failure, ReportVersion, Results, Span, Standard } from './format.js';
+import type {
+  DeviceDay,
+  DeviceReport,
+  Failure,
+  ReportVersion,
+  Results,
+  Span,
+  Standard,
+  Extent,
+} from './format.js';
 import { addSpan, within, without, type Spans } from './spans.js';
+
+/** Lowest, mean and highest of many differences. Whole nanoseconds: the same on every machine. */
+class Extents {
+  #count = 0n;
+  #sum = 0n;
+  #lowest = 0n;
+  #highest = 0n;
+
+  /** A difference that is known to lie in [low, high]. */
+  add(low: DurNs, high: DurNs): void {
+    this.#lowest = this.#count === 0n || low < this.#lowest ? low : this.#lowest;
+    this.#highest = this.#count === 0n || high > this.#highest ? high : this.#highest;
+    this.#sum += (low + high) >> 1n;
+    this.#count += 1n;
+  }
+
+  get extent(): Extent | null {
+    if (this.#count === 0n) return null;
+    const mean = this.#sum / this.#count;
+    return { lowest: durNs(this.#lowest), mean: durNs(mean), highest: durNs(this.#highest) };
+  }
+}
 
 /** So many failures and gaps are listed of a device; the rest is counted. A clock on the edge of its limit fails every other minute. */
 const MAX_LISTED = 1_000;
-
-const DAY = 86_400_000_000_000n;
 
 /** An instant of the period: 1 … 31. A leap second belongs to the last day. */
 export const dayOf = (at: TaiNs, { from, to }: Span): number => {

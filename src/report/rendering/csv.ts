@@ -8,7 +8,8 @@ import { csvOf as csvText } from '../../base/csv.js';
 import { beginningOf } from '../../time/month.js';
 import type { Extent, MonthlyReport, Results, Span } from '../core/format.js';
 import { msText, utcLabels } from './figures.js';
-import { nameOf, type Language, type ReportNames } from './names.js';
+import { nameOf, type ReportNames } from './names.js';
+import type { Language } from '../../base/language.js';
 
 const columns = {
   about: { en: 'about', ja: '区分' },

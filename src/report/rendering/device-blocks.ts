@@ -4,12 +4,13 @@ import { kindTitle } from '../../authority/concerns/titles.js';
 import { HOLD_REASON } from '../../authority/recovery/hold.js';
 import { safeText } from '../../base/safe-text.js';
 import { daysOf } from '../../time/month.js';
-import type { DeviceReport } from '../core/format.js';
+import type { DeviceReport, Standard } from '../core/format.js';
 import { countText, lengthText, rangeText } from './figures.js';
 import { monthPlot } from './month-plot.js';
 import { nameOf } from './names.js';
 import { isolated, type Block, type Column } from './page.js';
-import { standardRows, type Shown } from './report-page.js';
+import type { Shown } from './report-page.js';
+import { formatNs } from '../../time/length-text.js';
 
 export const hasIncident = ({ failures, gaps, stops }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length > 0;
@@ -123,3 +124,13 @@ function stops(device: DeviceReport, shown: Shown): readonly Block[] {
   ]);
   return listed(words.stops, columns, rows, 0, shown);
 }
+
+export const standardRows = (
+  standards: readonly Standard[],
+  title: string,
+  { words, utc }: Pick<Shown, 'words' | 'utc'>,
+): readonly (readonly [string, string])[] =>
+  standards.map(({ since, limit, interval }, i) => {
+    const says = words.standardIs(formatNs(limit), lengthText(interval, words));
+    return i === 0 ? [title, says] : ['', `${words.since(`${utc(since)} UTC`)}${says}`];
+  });

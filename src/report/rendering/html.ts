@@ -3,21 +3,7 @@
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';
 import { withoutDirections, type Block, type Column, type Page } from './page.js';
-
-const escapes: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
-
-/** Control characters have no place on a page, and no name may be shown in another order than it is written. */
-export const escapeHtml = (text: string): string =>
-  text
-    .replace(/[\u202a-\u202e]/g, '')
-    .replace(/[^\P{Cc}\t\n]|[\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd')
-    .replace(/[&<>"']/g, (char) => escapes[char] ?? char);
+import { escapeHtml } from '../../base/safe-text.js';
 
 const style = `
 @page { size: A4; margin: 18mm 12mm; }

@@ -5,8 +5,6 @@ import { safeLines, safeText } from '../../base/safe-text.js';
 import type { MonthlyReport } from '../core/format.js';
 import { formatMonth } from '../../time/month.js';
 
-export type Language = 'ja' | 'en';
-
 export interface DeviceNames {
   readonly name: string;
   /** Distinguished names of its time-stamping units. */

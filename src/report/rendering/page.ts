@@ -2,6 +2,7 @@
 
 import { safeText } from '../../base/safe-text.js';
 import type { Drawing } from './drawing.js';
+import type { Language } from '../../base/language.js';
 
 export interface Column {
   readonly title: string;
@@ -25,7 +26,7 @@ export type Block =
   | { readonly kind: 'drawing'; readonly drawing: Drawing };
 
 export interface Page {
-  readonly language: 'ja' | 'en';
+  readonly language: Language;
   readonly title: string;
   readonly addressee: string;
   readonly issuer: string;

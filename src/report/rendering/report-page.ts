@@ -2,10 +2,9 @@
 
 import { hexOf } from '../../base/bytes.js';
 import { formatMonth, daysOf } from '../../time/month.js';
-import { formatNs } from '../../time/length-text.js';
-import type { ClockReport, MonthlyReport, Results, Standard } from '../core/format.js';
+import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
 import { concernAlerts, concernBlocks } from './concern-blocks.js';
-import { deviceBlocks, hasIncident } from './device-blocks.js';
+import { deviceBlocks, hasIncident, standardRows } from './device-blocks.js';
 import {
   countText,
   lengthText,
@@ -17,9 +16,10 @@ import {
   utcLabels,
 } from './figures.js';
 import { monthPlot } from './month-plot.js';
-import { documentNumber, nameOf, noteOf, safeNames, type Language, type ReportNames } from './names.js';
+import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
 import { wordsIn, type Words } from './words.js';
+import type { Language } from '../../base/language.js';
 
 /** Of more devices, only those are shown one by one of which there is something to tell. */
 const MAX_DETAILED = 60;
@@ -76,16 +76,6 @@ const paragraph = (text: string): Block => ({ kind: 'text', text });
 
 const correction = ({ report, words }: Shown): readonly Block[] =>
   report.replaces === null ? [] : [{ kind: 'notice', text: words.correction(report.number - 1) }];
-
-export const standardRows = (
-  standards: readonly Standard[],
-  title: string,
-  { words, utc }: Pick<Shown, 'words' | 'utc'>,
-): readonly (readonly [string, string])[] =>
-  standards.map(({ since, limit, interval }, i) => {
-    const says = words.standardIs(formatNs(limit), lengthText(interval, words));
-    return i === 0 ? [title, says] : ['', `${words.since(`${utc(since)} UTC`)}${says}`];
-  });
 
 function summary(shown: Shown): readonly Block[] {
   const { report, words } = shown;

@@ -2,7 +2,7 @@
 
 import type { Results } from '../core/format.js';
 import { countText } from './figures.js';
-import type { Language } from './names.js';
+import type { Language } from '../../base/language.js';
 
 const english = {
   title: 'Monthly Time Audit Report',

@@ -2,14 +2,15 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import type { FindEntriesRequest__Output } from '../../wire/gen/taa/v1/FindEntriesRequest.js';
-import type { ListAuditsRequest } from '../../wire/gen/taa/v1/ListAuditsRequest.js';
-import type { ListAuditsRequest__Output } from '../../wire/gen/taa/v1/ListAuditsRequest.js';
+import type {
+  ListAuditsRequest,
+  ListAuditsRequest__Output,
+} from '../../wire/gen/taa/v1/ListAuditsRequest.js';
 import type { ListAuditsResponse__Output } from '../../wire/gen/taa/v1/ListAuditsResponse.js';
 import type { LogServiceDefinition } from '../../wire/gen/taa/v1/LogService.js';
 import { MalformedMessage } from '../../wire/malformed.js';
 import { maxBodyOf } from '../../authority/file-rules.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
-import type { Interruption } from '../../authority/subscribers/interruptions.js';
 import type { WaitingView } from '../../authority/api.js';
 import type { Approval, ClusterPolicy } from '../../authority/model.js';
 import { noticeTime } from '../../authority/subscribers/outbox.js';
@@ -28,6 +29,7 @@ import type { Guard } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
 import { trendAsked } from './trend.js';
+import type { Interruption } from '../../authority/subscribers/interruption-state.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
 const commandLimits = {

@@ -5,8 +5,7 @@ import { formatNs } from '../../time/length-text.js';
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { formatJst, formatUtc } from '../../time/utc-label.js';
-
-export type Language = 'en' | 'ja';
+import type { Language } from '../../base/language.js';
 
 /** One thing in both languages, side by side, so that neither is forgotten when the other changes. */
 export type Said = Readonly<Record<Language, string>>;

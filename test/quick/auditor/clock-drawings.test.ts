@@ -6,20 +6,22 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { clockDiagram } from '../../../src/auditor/clock-charts/diagram.js';
-import type { ClockDiagramInput } from '../../../src/auditor/clock-charts/diagram.js';
-import { clockFactsOf, newestTime, readClockHistory } from '../../../src/auditor/clock-charts/history.js';
-import type { ClockHistoryFact } from '../../../src/auditor/clock-charts/history.js';
+import { clockDiagram, type ClockDiagramInput } from '../../../src/auditor/clock-charts/diagram.js';
+import {
+  clockFactsOf,
+  newestTime,
+  readClockHistory,
+  type ClockHistoryFact,
+} from '../../../src/auditor/clock-charts/history.js';
 import type { LogReader } from '../../../src/operator/log-reader.js';
-import { clockPlot } from '../../../src/auditor/clock-charts/plot.js';
-import type { ClockPlotInput } from '../../../src/auditor/clock-charts/plot.js';
-import { escapeXml } from '../../../src/auditor/clock-charts/svg.js';
+import { clockPlot, type ClockPlotInput } from '../../../src/auditor/clock-charts/plot.js';
 import { taiNs } from '../../../src/time/types.js';
 import { encode, type CborInput } from '../../../src/base/cbor.js';
 import { clockEvidenceStory } from '../../support/authority/clock-evidence-story.js';
 import { decodeStory } from '../../support/authority/recorded-story.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { configuration, plotted } from '../../support/auditor/drawings.js';
+import { escapeHtml } from '../../../src/base/safe-text.js';
 
 const golden = (name: string): string => readFileSync(fixture(`drawings/${name}`), 'utf8');
 
@@ -255,7 +257,7 @@ test('a diagram of nothing, and names that would break XML', (t) => {
     })),
   };
   wellFormed(t, clockDiagram(input));
-  t.is(escapeXml(evil), '&lt;&amp;&quot;&apos;&gt;\ufffd\ufffd 日本標準時');
+  t.is(escapeHtml(evil), '&lt;&amp;&quot;&#39;&gt;\ufffd\ufffd 日本標準時');
 });
 
 test('drawings are for print: black, white and greys only', (t) => {

@@ -2,10 +2,10 @@
 
 import test from 'ava';
 import { RecordChecks } from '../../../src/auditor/checks/record-checks.js';
-import type { ServiceScope } from '../../../src/authority/subscribers/interruptions.js';
 import { taiNs } from '../../../src/time/types.js';
 import { Cluster, MS, S, factsOf, genesisOf, registration } from '../../support/authority/cluster.js';
 import { keyedCluster } from '../../support/authority/keyed-cluster.js';
+import type { ServiceScope } from '../../../src/authority/subscribers/interruption-state.js';
 
 const HOUR = 3_600n * S;
 const DAY = 24n * HOUR;

@@ -7,29 +7,28 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { checkHostClock, startClock } from '../../../src/clock/index.js';
-import type { ClockEvent, ClockService } from '../../../src/clock/index.js';
+import { checkHostClock, startClock, type ClockEvent, type ClockService } from '../../../src/clock/index.js';
 import { movesIn } from '../../../src/clock/chronyd/configuration.js';
 import { parseChronyConf, slewThatFits } from '../../../src/clock/core/host-clock/chrony-conf.js';
 import {
   chronyFloat,
   decodeChronydReply,
   encodeChronydRequest,
-  toChronyFloat,
+  type ChronydRequest,
+  type ChronydSource,
+  type ChronydTracking,
 } from '../../../src/clock/core/packets/chronyd-packets.js';
-import type {
-  ChronydRequest,
-  ChronydSource,
-  ChronydTracking,
-} from '../../../src/clock/core/packets/chronyd-packets.js';
-import { hostTests, judgeHostReport } from '../../../src/clock/core/host-clock/host-report.js';
-import type { HostLimits, HostReport, HostTest } from '../../../src/clock/core/host-clock/host-report.js';
+import {
+  hostTests,
+  judgeHostReport,
+  type HostLimits,
+  type HostReport,
+  type HostTest,
+} from '../../../src/clock/core/host-clock/host-report.js';
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { queryChronyd } from '../../../src/clock/chronyd/query.js';
-import type { ChronydView } from '../../../src/clock/chronyd/query.js';
-import { judgeStanding } from '../../../src/clock/core/host-clock/host-standing.js';
-import type { StandingTest } from '../../../src/clock/core/host-clock/host-standing.js';
+import { queryChronyd, type ChronydView } from '../../../src/clock/chronyd/query.js';
+import { judgeStanding, type StandingTest } from '../../../src/clock/core/host-clock/host-standing.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs } from '../../../src/time/types.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
@@ -44,6 +43,7 @@ import {
 import { Random } from '../../support/clock/random.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/clock/waiting.js';
+import { toChronyFloat } from '../../support/clock/chrony-float.js';
 
 // ---- packets ----------------------------------------------------------------------------------------------------------
 

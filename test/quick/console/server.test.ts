@@ -7,7 +7,6 @@ import test, { type ExecutionContext } from 'ava';
 import { orderIn } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { openInBrowser } from '../../../src/console/opener.js';
-import { pagesUnder } from '../../../src/console/routes/index.js';
 import { session, TOKEN_HEADER } from '../../../src/console/view/api.js';
 import { overview } from '../../../src/console/view/overview/api.js';
 import { release, stop } from '../../../src/console/view/tsas/api.js';
@@ -15,6 +14,7 @@ import type { Role } from '../../../src/verify/identity.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { consoleOf, nodeOf, refusalOf, send } from '../../support/console/world.js';
+import { consolePages } from '../../../src/console/pages.js';
 
 const world = new TwoSubscribers();
 const order = { device: world.device, reason: 'drifts' };
@@ -59,7 +59,7 @@ test.serial(
   'without the token there are the files of the pages, under a strict policy, and no others',
   async (t) => {
     const { port, headers } = await opened(t);
-    const modules = pagesUnder(null).map(({ module }) => `/${module}`);
+    const modules = consolePages(undefined).map(({ module }) => `/${module}`);
     for (const path of ['/', '/browser/main.js', '/browser/uplot.js', '/browser/console.css', ...modules]) {
       const reply = await send(port, path);
       t.is(reply.status, 200, path);

@@ -7,7 +7,7 @@ import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { encodePem } from '../../../src/pki/pem.js';
-import type { Language, Presentation } from '../../../src/verify/answer/text.js';
+import type { Presentation } from '../../../src/verify/answer/text.js';
 import { examine, recognise } from '../../../src/public/examination.js';
 import { answerOf } from '../../../src/public/finding-words.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
@@ -21,6 +21,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
 import { AuditedDevice, DAY, instant, LEASE } from '../../support/verify/audited-device.js';
 import { fixture } from '../../support/verify/fixtures.js';
+import type { Language } from '../../../src/base/language.js';
 
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
 const [genesis, bracket, token] = [

@@ -12,12 +12,11 @@ import {
   posixNsFromTai,
   taiFromPosixNs,
   taiMinusUtcAt,
-  taiMinusUtcAtNtp,
   withLeap,
+  NTP_TO_POSIX_S as NTP,
 } from '../../../src/time/leap-table.js';
 import { formatUtc, parseUtc } from '../../../src/time/utc-label.js';
-import { NS_PER_S, taiNs } from '../../../src/time/types.js';
-import { NTP_TO_POSIX_S as NTP } from '../../../src/time/leap-table.js';
+import { taiNs } from '../../../src/time/types.js';
 import { leapSecondsList as print } from '../../support/time/transfer-files.js';
 
 test('the built-in table says 37 s since 2017 and expires on 2027-06-28', (t) => {
@@ -50,7 +49,6 @@ test('probes of history', (t) => {
     t.is(taiMinusUtcAt(tai, builtinLeapTable), expected, label);
     const posix = posixNsFromTai(tai, builtinLeapTable);
     t.is(taiFromPosixNs(posix, builtinLeapTable), tai, label);
-    t.is(taiMinusUtcAtNtp(posix / NS_PER_S + NTP, builtinLeapTable), expected, label);
   }
 });
 

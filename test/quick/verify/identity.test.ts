@@ -10,13 +10,7 @@ import {
 } from '../../../src/base/allow-list.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { DerError, Tag, bitString, encode, oid, sequence } from '../../../src/base/der.js';
-import {
-  IdentityError,
-  formatIdentity,
-  parseIdentity,
-  roles,
-  sameIdentity,
-} from '../../../src/verify/identity.js';
+import { IdentityError, formatIdentity, parseIdentity, roles } from '../../../src/verify/identity.js';
 import { oids } from '../../../src/base/oids.js';
 import { CertificateError, keyAlgorithm } from '../../../src/base/x509.js';
 
@@ -26,8 +20,6 @@ test('an identity has one text and a text one identity', (t) => {
     const uri = formatIdentity(identity);
     t.is(uri, `taa://taa.example.jp/${role}/n-1.a_b`);
     t.deepEqual(parseIdentity(uri), identity);
-    t.true(sameIdentity(parseIdentity(uri), identity));
-    t.false(sameIdentity(identity, { ...identity, name: 'n-2' }));
   }
 });
 

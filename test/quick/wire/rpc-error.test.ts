@@ -4,12 +4,14 @@ import { Metadata, status } from '@grpc/grpc-js';
 import test from 'ava';
 import { statusOf } from '../../../src/rpc/errors.js';
 import { MalformedMessage } from '../../../src/wire/malformed.js';
-import { reasonInfo, reasonNames, reasons, statusCodes } from '../../../src/wire/reasons.js';
+import { reasonInfo, reasons, statusCodes, type ErrorReason } from '../../../src/wire/reasons.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 
 /** What a client of grpc-js catches. */
 const received = (error: unknown): RpcError =>
   RpcError.from(Object.assign(new Error('14 x'), statusOf(error)));
+
+const reasonNames = Object.keys(reasons) as readonly ErrorReason[];
 
 test('every reason travels whole: reason, status, retryable, leader, detail, remedy', (t) => {
   for (const reason of reasonNames) {

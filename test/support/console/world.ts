@@ -8,7 +8,6 @@ import type { ExecutionContext } from 'ava';
 import { registerPage } from '../../../src/console/routes/register.js';
 import { reportsPage } from '../../../src/console/routes/reports.js';
 import { terminalOn } from '../../../cmd/shared/console-terminal.js';
-import { pagesUnder } from '../../../src/console/routes/index.js';
 import { startConsole } from '../../../src/console/server.js';
 import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../../../src/console/view/api.js';
 import { lastResultsOf } from '../../../src/host/metrics/device-counts.js';
@@ -19,6 +18,9 @@ import { softwareSigner } from '../../../src/pki/signer.js';
 import type { Role } from '../../../src/verify/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';
 import type { TwoSubscribers } from '../rpc/two-subscribers.js';
+import { overviewPage } from '../../../src/console/routes/overview.js';
+import { clocksPage } from '../../../src/console/routes/clocks.js';
+import { tsasPage } from '../../../src/console/routes/tsas.js';
 
 /** As a clock records a jump of its reference by 200 ms. */
 export const contradiction =
@@ -99,7 +101,7 @@ export async function consoleOf(
   const written = new EventEmitter();
   const screen: string[] = [];
   const terminal = terminalOn(keyboard, { write: (text) => written.emit('text', screen.push(text)) });
-  const pages = [...pagesUnder(genesis), registerPage, reportsPage(genesis)];
+  const pages = [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis)];
   const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();

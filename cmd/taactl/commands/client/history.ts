@@ -5,7 +5,7 @@ import { doubtsOfAudit } from '../../../../src/history/audit-doubts.js';
 import { instantOf, reasonOf, resultOf, results, type AuditRow } from '../../../../src/history/audit-row.js';
 import { csvOf } from '../../../../src/base/csv.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
-import { taiNs, type TaiNs } from '../../../../src/time/types.js';
+import { taiNs, type TaiNs, DAY } from '../../../../src/time/types.js';
 import { formatJstOf, formatUtcOf } from '../../../../src/time/utc-label.js';
 import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
 import type { PastAuditQuestion } from '../../../../src/auditor/evidence/past.js';
@@ -22,8 +22,6 @@ import { renderTable, type Column } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
-
-const DAY = 86_400_000_000_000n;
 
 const DOUBTS_UNKNOWN =
   'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter).';

@@ -13,7 +13,6 @@ import { historyCommand, plotCommand } from './history.js';
 import { importCommand } from './import.js';
 import { leapCommand } from './leap.js';
 import { releaseCommand } from './release.js';
-import { rejectionText } from './rejections.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { answerJson, column } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -23,6 +22,13 @@ import { formatNs } from '../../../../src/time/length-text.js';
 import { statusOfAll, word } from '../../../../src/operator/answers.js';
 import { boundOf, type ClockAnswer } from '../../../../src/operator/clocks.js';
 import { needed } from '../../../shared/options.js';
+import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reasons.js';
+
+const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
+
+/** `no answer: 7, server not synchronised: 2`. A newer node may know a test that has no words here. */
+const rejectionText = (rejections: readonly { readonly test: string; readonly count: string }[]): string =>
+  rejections.map(({ test, count }) => `${reasons[test]?.what ?? test}: ${count}`).join(', ');
 
 // ---- status --------------------------------------------------------------------------------------------------------
 

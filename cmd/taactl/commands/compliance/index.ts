@@ -4,7 +4,6 @@ import { readdirSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { csvOf } from '../../../../src/base/csv.js';
-import { HOUR, languages } from '../../../../src/compliance/core/finding.js';
 import type { Scheme } from '../../../../src/compliance/core/scheme.js';
 import { schemeNames, schemes, type SchemeName } from '../../../../src/compliance/core/schemes/index.js';
 import type { Table } from '../../../../src/compliance/core/table.js';
@@ -22,6 +21,8 @@ import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import type { Source } from '../../../../src/auditor/compliance-source.js';
 import { needed, optional } from '../../../shared/options.js';
+import { HOUR_S } from '../../../../src/time/types.js';
+import { languages } from '../../../../src/base/language.js';
 
 const defaultScheme: SchemeName = 'japan-taa';
 
@@ -46,7 +47,7 @@ async function withTable<T>(
       session.stderr.write(
         'taactl: the cluster has no time yet, because no clock has synchronised; taactl status says why\n',
       );
-    else if (flags.dataDir === undefined && Date.now() / 1000 - table.time > HOUR)
+    else if (flags.dataDir === undefined && Date.now() / 1000 - table.time > HOUR_S)
       session.stderr.write(
         `taactl: the log ends at ${posixLabel(table.time)}, and so does this table; taactl status says why\n`,
       );

@@ -1,13 +1,7 @@
 /** The table of the criteria for a terminal. */
 
 import { posixLabel } from '../../../../src/base/calendar.js';
-import {
-  bases,
-  basisWords,
-  type Colour,
-  type Finding,
-  type Language,
-} from '../../../../src/compliance/core/finding.js';
+import { bases, basisWords, type Colour, type Finding } from '../../../../src/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
@@ -19,6 +13,7 @@ import {
   type Task,
 } from '../../../../src/compliance/core/table.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
+import type { Language } from '../../../../src/base/language.js';
 
 /** Red stands out without colours, too. */
 const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));

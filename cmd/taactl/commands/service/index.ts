@@ -1,7 +1,6 @@
 /** `taactl service …`: interruptions of the service, and its end. Subscribers are told by the cluster itself. */
 
 import type { Argv } from 'yargs';
-import type { ServiceScope } from '../../../../src/authority/subscribers/interruptions.js';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
 import { deviceNamed } from '../../../../src/operator/device-lookup.js';
@@ -15,6 +14,7 @@ import type { Connected } from '../../../../src/operator/connection.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, optional } from '../../../shared/options.js';
+import type { ServiceScope } from '../../../../src/authority/subscribers/interruption-state.js';
 
 const withScope = <T>(cli: Argv<T>) =>
   cli

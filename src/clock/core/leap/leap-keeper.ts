@@ -15,7 +15,7 @@ import {
   taiMinusUtcAtPosix,
   type LeapTable,
 } from '../../../time/leap-table.js';
-import { NS_PER_S, taiNs, type LeapState, type TaiNs } from '../../../time/types.js';
+import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY } from '../../../time/types.js';
 import { daysFromCivil, utcParts } from '../../../time/utc-label.js';
 import type { EventTime, LeapEvent, LeapPhase } from '../events.js';
 import {
@@ -38,8 +38,6 @@ import {
   type OperatorVote,
 } from '../../../time/leap-votes.js';
 import { tuning } from '../profile.js';
-
-const DAY_NS = 86_400n * NS_PER_S;
 
 /** A finding of `look` that becomes a record. */
 export type LeapFinding =
@@ -152,7 +150,7 @@ export class LeapKeeper {
       if (decision.kind === 'doubt') return this.#doubtAbout(watched, decision.why);
     }
     const { posix, midnight, decision } = this.coming(tai);
-    const near = midnight - tai <= DAY_NS + NS_PER_S;
+    const near = midnight - tai <= DAY + NS_PER_S;
     return decision.kind === 'doubt' && near ? this.#doubtAbout(posix, decision.why) : null;
   }
 
@@ -168,7 +166,7 @@ export class LeapKeeper {
    */
   heard(source: string, indicator: number, mayVote: boolean, tai: TaiNs): void {
     const posix = this.#comingAt(tai);
-    if (!mayVote || this.#instantOf(posix) - tai > DAY_NS + NS_PER_S) return;
+    if (!mayVote || this.#instantOf(posix) - tai > DAY + NS_PER_S) return;
     if (this.#announcedFor !== posix) this.#announced.clear();
     this.#announcedFor = posix;
     this.#announced.set(source, indicator);
@@ -314,7 +312,7 @@ export class LeapKeeper {
   #preset(tai: TaiNs, coming: PossibleLeap, findings: LeapFinding[]): void {
     const { posix, midnight, decision } = coming;
     if (decision.kind === 'doubt' || decision.change === 0) return;
-    if (midnight - tai > DAY_NS + NS_PER_S || this.#presetFor === posix) return;
+    if (midnight - tai > DAY + NS_PER_S || this.#presetFor === posix) return;
     this.#presetFor = posix;
     findings.push(this.#finding('preset', coming, tai));
   }

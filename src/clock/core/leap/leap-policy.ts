@@ -7,13 +7,11 @@
 
 import type { IndicatorVote, LeapChange, ListVote, OperatorVote } from '../../../time/leap-votes.js';
 import { NTP_TO_POSIX_S, withLeap, type LeapTable } from '../../../time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../../../time/types.js';
+import { NS_PER_S, type TaiNs, SECONDS_PER_DAY } from '../../../time/types.js';
 import { civilFromDays, nextMonthPosix } from '../../../time/utc-label.js';
 import { tuning } from '../profile.js';
 
 export { nextMonthPosix, nextPossibleLeap } from '../../../time/utc-label.js';
-
-const DAY_S = 86_400n;
 
 /** What an operator has put on record about one midnight. */
 export interface OperatorLeap {
@@ -132,7 +130,7 @@ export const isFirmRate = (skewPpb: number): boolean => 3 * skewPpb <= tuning.sm
 
 /** `2027-07-01` for the midnight that begins it. */
 export function midnightLabel(midnightPosix: bigint): string {
-  const { year, month, day } = civilFromDays(Number(midnightPosix / DAY_S));
+  const { year, month, day } = civilFromDays(Number(midnightPosix / SECONDS_PER_DAY));
   return [
     year.toString().padStart(4, '0'),
     month.toString().padStart(2, '0'),
@@ -143,5 +141,5 @@ export function midnightLabel(midnightPosix: bigint): string {
 /** Whether an instant is the 00:00:00 UTC of the first of a month, before which a leap second is possible. */
 export const isFirstOfMonth = (posixSeconds: bigint): boolean =>
   posixSeconds > -NTP_TO_POSIX_S &&
-  posixSeconds % DAY_S === 0n &&
-  civilFromDays(Number(posixSeconds / DAY_S)).day === 1;
+  posixSeconds % SECONDS_PER_DAY === 0n &&
+  civilFromDays(Number(posixSeconds / SECONDS_PER_DAY)).day === 1;

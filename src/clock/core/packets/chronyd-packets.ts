@@ -102,14 +102,6 @@ export function chronyFloat(bits: number): number {
   return coefficient * 2 ** (exponent - 25);
 }
 
-/** Inverse of `chronyFloat`, to the nearest representable value. For tests. */
-export function toChronyFloat(value: number): number {
-  if (value === 0) return 0;
-  const exponent = Math.max(-64, Math.min(63, Math.floor(Math.log2(Math.abs(value))) + 2));
-  const coefficient = Math.round(value / 2 ** (exponent - 25));
-  return ((exponent << 25) | (coefficient & 0x1ff_ffff)) >>> 0;
-}
-
 const families = { unspecified: 0, inet4: 1, inet6: 2 } as const;
 
 /** An IPv6 address in its short form, as chronyc prints it; any other text as it is. */

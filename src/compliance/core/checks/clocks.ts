@@ -1,16 +1,14 @@
 /** What the log shows of the clocks of the TAA, and of those that it audits. */
 
 import { isMap } from '../../../base/cbor-reader.js';
-import { NS_PER_S } from '../../../time/types.js';
+import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
 import type { DeviceFacts } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
-  DAY,
   FEW,
   finding,
   green,
-  HOUR,
   millisecondsOf,
   ofEachNode,
   policyChange,
@@ -38,7 +36,7 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
     COMPARISONS,
     ({ fields }) => fields.text('role') === 'reference',
   );
-  if (record === undefined || now - record.time > HOUR)
+  if (record === undefined || now - record.time > HOUR_S)
     return [
       red('not compared with its reference in the last hour', '直近 1 時間に基準時刻源との比較がありません', {
         remedy,
@@ -119,7 +117,7 @@ const WHILE_TIME_STANDS = 1_024;
 function timeOfCheck({ past, now }: Scene, { leaf, time, fields }: PastRecord): number {
   const clock = fields.value('clock');
   const knewTime = isMap(clock) && Number(clock.get('best')) > 0;
-  if (now - time <= 2 * DAY || (knewTime && time > 0)) return time;
+  if (now - time <= 2 * DAY_S || (knewTime && time > 0)) return time;
   return (
     past.firstWhere({ type: 'clockComparison' }, leaf, WHILE_TIME_STANDS, (next) => next.time > time)?.time ??
     (time > 0 ? time : now)
@@ -132,7 +130,7 @@ export const leapSecondsChecked = ofEachNode((scene, { id }) => {
   const look = { records: [record], remedy: ['taactl clock leap show'] };
   const checked = record === undefined ? -Infinity : timeOfCheck(scene, record);
   // A node checks when it starts.
-  if (record === undefined || now - checked > 2 * DAY)
+  if (record === undefined || now - checked > 2 * DAY_S)
     return [
       red('no check for leap seconds in the last two days', '直近 2 日間にうるう秒の確認がありません', {
         ...look,
@@ -152,7 +150,7 @@ export const leapSecondsChecked = ofEachNode((scene, { id }) => {
       ),
     ];
   const left = fields.int('daysLeft');
-  const end = dateOf(checked + left * DAY);
+  const end = dateOf(checked + left * DAY_S);
   const [en, ja] = now > 0 ? [`on ${end}`, `${end} `] : [`in ${left} days`, `${left} 日後`];
   const colour = left < 0 ? 'red' : left < 30 ? 'amber' : 'green';
   return [
@@ -181,7 +179,7 @@ const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Ch
     const record = past.newest({ type });
     const more = { records: [record], remedy: ['taactl client list'] };
     return [
-      record === undefined || now - record.time > DAY
+      record === undefined || now - record.time > DAY_S
         ? red(`no ${en} in the last 24 hours`, `直近 24 時間に${ja}がありません`, more)
         : green(`last ${en} on ${dateOf(record.time)}`, `最新の${ja}は ${dateOf(record.time)} です`, more),
     ];
@@ -196,7 +194,7 @@ export const devicesMeasured: Check = (scene) => {
   if (found.some(({ colour }) => colour !== 'green')) return found;
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
   const silent = facts.devices
-    .filter(({ id, stopped }) => !stopped && now - (measurementOf(id)?.time ?? 0) > DAY)
+    .filter(({ id, stopped }) => !stopped && now - (measurementOf(id)?.time ?? 0) > DAY_S)
     .map(({ id }) => id);
   if (silent.length === 0) return found;
   return [
@@ -226,7 +224,7 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const drill = (ids: readonly string[]) => ({
     remedy: ids.slice(0, FEW).map((id) => `taactl drill stop ${id}`),
   });
-  const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY)];
+  const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY_S)];
   if (never.length > 0)
     return [
       red(

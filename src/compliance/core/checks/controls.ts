@@ -5,7 +5,6 @@ import { sitesOf } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
-  DAY,
   finding,
   green,
   policyChange,
@@ -22,6 +21,7 @@ import { secondsOf, type PastRecord } from '../past.js';
 import { ADD_NODE, BACKUP, REGISTER_ADMIN } from '../remedies.js';
 import { explainedAfter, explaining } from './incidents.js';
 import { withoutSafeguards } from './node-reports.js';
+import { DAY_S } from '../../../time/types.js';
 
 const READ_AS_AUDITOR =
   'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY --passphrase-file AUDITOR_PASSPHRASE_FILE';
@@ -176,7 +176,7 @@ export const survivesSiteLoss: Check = (scene) => {
 };
 
 const BACKUP_WITH_KEYS = `${BACKUP} --keys-passphrase-file SAFE_PASSPHRASE_FILE`;
-const BACKUP_AGE = { amber: 7 * DAY, red: 14 * DAY };
+const BACKUP_AGE = { amber: 7 * DAY_S, red: 14 * DAY_S };
 
 /** A node may write to its own volume every night, and to another one every week. */
 const BACKUPS = 32;

@@ -1,9 +1,9 @@
 /** What the daily reports of the nodes show. */
 
 import type { ComparedClock } from '../../../authority/members/node-report.js';
-import { NS_PER_S } from '../../../time/types.js';
+import { NS_PER_S, DAY_S } from '../../../time/types.js';
 import { isLoopback, isOfNict } from '../addresses.js';
-import { amber, dateOf, DAY, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';
+import { amber, dateOf, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';
 import { closing, opening, REPORT_NOW, RESTART } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
 import { byReport, withoutSafeguards } from './node-reports.js';
@@ -24,7 +24,7 @@ export const sourceRoles = byReport(({ sources }) => {
 });
 
 /** NICT publishes its data for common view every day; a TAA that relies on them imports them at least monthly. */
-const COMMON_VIEW_LASTS = 45 * DAY;
+const COMMON_VIEW_LASTS = 45 * DAY_S;
 /** Enough for daily imports of seven nodes in that time. */
 const COMMON_VIEWS = 320;
 
@@ -124,7 +124,7 @@ export const algorithms = byReport(({ algorithms: { list, tls, exceptions } }) =
       ),
 );
 
-const UPDATES = { amber: 60 * DAY, red: 90 * DAY };
+const UPDATES = { amber: 60 * DAY_S, red: 90 * DAY_S };
 
 export const hostUpdated = byReport(({ program, host: { system, updated } }, { now }) => {
   const versions = `taad ${program.version}, Node ${program.node}, ${system}`;

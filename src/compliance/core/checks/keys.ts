@@ -2,11 +2,12 @@
 
 import type { PosixSeconds } from '../../../base/calendar.js';
 import { dayOf } from '../entry-history.js';
-import { amber, dateOf, DAY, finding, green, red, sinceVersion6, YEAR, type Scene } from '../finding.js';
+import { amber, dateOf, finding, green, red, sinceVersion6, YEAR, type Scene } from '../finding.js';
 import type { PastRecord } from '../past.js';
 import { opening, REPORT_NOW, RESTART } from '../remedies.js';
 import { byReport, newestReports, withoutSafeguards } from './node-reports.js';
 import { workSince } from './register.js';
+import { DAY_S } from '../../../time/types.js';
 
 const ENCRYPT = 'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000';
 const NEW_PASSPHRASE = "sudo -u taad sh -c 'umask 077; head -c 32 /dev/urandom | base64 > PASSPHRASE_FILE'";
@@ -60,7 +61,7 @@ export const keysEncrypted = byReport(({ keys, safeguards }, scene) => {
 });
 
 /** As the node itself warns. */
-const RENEW_BEFORE = 60 * DAY;
+const RENEW_BEFORE = 60 * DAY_S;
 /** The criteria name no number. The evaluation of an algorithm is not relied on for longer than this. */
 const LONGEST_TLS = 5 * YEAR;
 

@@ -2,21 +2,13 @@
 
 import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/members/node-report.js';
 import type { MemberFacts } from '../cluster-facts.js';
-import {
-  amber,
-  DAY,
-  ofEachNode,
-  red,
-  sinceVersion6,
-  type Check,
-  type Finding,
-  type Scene,
-} from '../finding.js';
+import { amber, ofEachNode, red, sinceVersion6, type Check, type Finding, type Scene } from '../finding.js';
 import type { PastRecord } from '../past.js';
 import { REPORT_NOW } from '../remedies.js';
+import { DAY_S } from '../../../time/types.js';
 
 /** One daily report of a node may be missed. */
-export const REPORT_LASTS = 2 * DAY;
+export const REPORT_LASTS = 2 * DAY_S;
 
 export interface Reported {
   readonly member: MemberFacts;

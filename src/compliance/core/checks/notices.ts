@@ -11,7 +11,6 @@ import { fieldsOf, lastStepOf } from '../entry-history.js';
 import {
   amber,
   dateOf,
-  DAY,
   FEW,
   finding,
   green,
@@ -24,11 +23,12 @@ import {
 } from '../finding.js';
 import type { PastRecord } from '../past.js';
 import { explainedAfter, explaining } from './incidents.js';
+import { DAY_S } from '../../../time/types.js';
 
 /** Of notices, of their deliveries, and of registrations. With more in a year, the newest are judged. */
 const RECORDS = 8_192;
 /** For so long a notice can be sent again. */
-const OWED = 30 * DAY;
+const OWED = 30 * DAY_S;
 
 export const noSubscriber = amber('there is no subscriber yet', 'まだ加入者がいません');
 
@@ -148,7 +148,7 @@ function casesOf(scene: Scene, attempts: Attempts): readonly Case[] {
       if (notice !== undefined && notice.leaf < Math.min(...contacts)) return 'lost';
       if (refusing.has(subscriber)) return 'refusing';
       if (notice === undefined) return null;
-      return scene.now - notice.time > DAY || attempts.refused.has(deliveryKey(notice.leaf, subscriber))
+      return scene.now - notice.time > DAY_S || attempts.refused.has(deliveryKey(notice.leaf, subscriber))
         ? 'late'
         : 'onItsWay';
     };

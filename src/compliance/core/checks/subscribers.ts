@@ -1,12 +1,11 @@
 /** What state and log show of what subscribers were told and given. */
 
 import { beginningOf, formatMonth, monthAt } from '../../../time/month.js';
-import { NS_PER_S } from '../../../time/types.js';
+import { NS_PER_S, DAY_S } from '../../../time/types.js';
 import { subscribersOf } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
-  DAY,
   FEW,
   finding,
   green,
@@ -21,7 +20,7 @@ import {
 import type { PastRecord } from '../past.js';
 import { deliveryAttempts, deliveryKey, noSubscriber } from './notices.js';
 
-const daysOf = (ns: bigint): number => Math.floor(Number(ns / NS_PER_S) / DAY);
+const daysOf = (ns: bigint): number => Math.floor(Number(ns / NS_PER_S) / DAY_S);
 
 /** The criteria name no number. With less, nobody could move to another service. */
 const LEAST_TERMINATION_DAYS = 30;
@@ -80,12 +79,12 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
 });
 
 /** Reports are made on their day, and confirmed and sent soon after. */
-const REPORT_GRACE = 2 * DAY;
+const REPORT_GRACE = 2 * DAY_S;
 
 export const reportsDelivered = sinceVersion6((scene) => {
   const { facts, now } = scene;
   const dueOn = (month: number): number =>
-    Number(beginningOf(month + 1)) + (facts.policy.reportDay - 1) * DAY;
+    Number(beginningOf(month + 1)) + (facts.policy.reportDay - 1) * DAY_S;
   const previous = monthAt(BigInt(now)) - 1;
   const month = now > dueOn(previous) + REPORT_GRACE ? previous : previous - 1;
   const owed = subscribersBefore(scene, Number(beginningOf(month + 1)));

@@ -1,0 +1,30 @@
+/** What the state keeps of an interruption of the service. ./interruptions.ts changes it. */
+
+import type { LeafIndex } from '../../audit/types.js';
+import type { TaiNs } from '../../time/types.js';
+import type { State } from '../state.js';
+
+export const serviceScopes = ['all', 'site', 'subscriber', 'device'] as const;
+
+/** What is interrupted. `name` is empty for everything. */
+export interface ServiceScope {
+  readonly of: (typeof serviceScopes)[number];
+  readonly name: string;
+}
+
+export interface Interruption {
+  /** Of the order: its number for people. */
+  readonly leaf: LeafIndex;
+  readonly scope: ServiceScope;
+  readonly from: TaiNs;
+  /** When it ends by itself; null: when somebody orders it. */
+  readonly until: TaiNs | null;
+  /** The service ends for good. */
+  readonly isFinal: boolean;
+  readonly reason: string;
+  readonly hasBegun: boolean;
+}
+
+/** The interruption in force at a site, whose nodes measure nobody then; undefined if there is none. */
+export const interruptionAt = ({ interruptions }: State, site: string): Interruption | undefined =>
+  interruptions.find(({ scope, hasBegun }) => hasBegun && scope.of === 'site' && scope.name === site);

@@ -1,0 +1,170 @@
+/** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
+
+import type { TlsMaterial } from '../pki/tls.js';
+import { asked, historyIn } from '../store/index.js';
+import { indexedLog } from '../report/indexed.js';
+import { leapTableDaysLeft } from '../time/leap-table.js';
+import { memberOf, type Member } from '../verify/members/membership.js';
+import type { NodeCore } from '../node/node.js';
+import type { AlarmAges } from './metrics/alarm-ages.js';
+import { BackupRecords } from './backup/records.js';
+import { ClockEventCounts } from './timekeeping/counts.js';
+import { isLeapListApproved } from './timekeeping/status.js';
+import { certificateEnds, type CertificateEnd } from './keys/certificate-expiry.js';
+import { ClockRecords } from './timekeeping/records.js';
+import { ComplianceWatch, lookAt } from './monitors/compliance.js';
+import { CredentialsRenewal } from './keys/credentials-renewal.js';
+import { countDevices } from './metrics/device-counts.js';
+import { DiskWatch, diskSpace } from './monitors/disk-space.js';
+import { ServedNode } from './backends/node.js';
+import { LeapList } from './timekeeping/leap-list.js';
+import { coreSnapshot } from './metrics/index.js';
+import { MonthlyReports } from './reporting/monthly-reports.js';
+import { NodeHistory } from './backends/node-history.js';
+import { deliverNotices, oldestWaitingAge } from './delivery/index.js';
+import { ServingWatch } from './monitors/replication.js';
+import { StaffMail } from './delivery/staff-mail.js';
+import type { World, WorldOptions } from './environment.js';
+import type { Closers } from './process/closers.js';
+
+/** What every component, listener and job is made from. */
+export interface RunningNode {
+  readonly options: WorldOptions;
+  readonly core: NodeCore;
+  readonly world: World;
+  readonly alarms: AlarmAges;
+  readonly closers: Closers;
+}
+
+export type Components = ReturnType<typeof openComponents>;
+
+/** Null while the node takes no part in consensus. */
+export const participantOf = (core: NodeCore): NodeCore['raft'] | null =>
+  core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason)) ? null : core.raft;
+
+export function openComponents(
+  { options, core, world, closers }: RunningNode,
+  renewListeners: (tls: TlsMaterial) => void,
+) {
+  const { config, notifier } = options;
+  // What the clock told while the node started.
+  const earlier = world.clockEvents();
+  const records = closers.add(new ClockRecords(core, world.clock, config.clock, notifier, earlier));
+  const counts = new ClockEventCounts(world.clock, earlier);
+  const leap = closers.add(
+    new LeapList(config.clock.leapSeconds, world.leapList, core, world.clock, notifier),
+  );
+  world.usedLeapList = () => leap.list;
+  const post = closers.add(deliverNotices(core, config.notices, notifier));
+  const renewal = new CredentialsRenewal({
+    config,
+    genesis: world.genesis,
+    tls: world.tls,
+    contents: world.contents,
+    registeredKey: () => ownMember(core)?.tlsKey ?? null,
+    use: (tls) => {
+      renewListeners(tls);
+      world.network.renew(tls);
+    },
+    notifier,
+  });
+  const ends = (): readonly CertificateEnd[] => endsOf(core, renewal.tls);
+  const disk = closers.add(
+    new DiskWatch(
+      () => diskSpace(config.dataDirectory),
+      () => world.store.unreadable,
+      notifier,
+    ),
+  );
+  const serving = closers.add(
+    new ServingWatch({
+      raft: () => participantOf(core),
+      isCatchingUp: () => core.impairments().includes('CATCHING_UP'),
+      peers: () => world.network.statistics(),
+      port: config.listen.peers.port,
+      notifier,
+    }),
+  );
+  const history = closers.add(
+    new NodeHistory({
+      directory: historyIn(config.dataDirectory),
+      ledger: () => core.ledger,
+      store: world.store.ledger,
+      onGrowth: (listener) => core.onGrowth(listener),
+      notifier,
+    }),
+  );
+  const served = closers.add(
+    new ServedNode(core, world.clock, {
+      genesisFile: world.genesisBytes,
+      storageEngine: world.store.identity.engine,
+      sourceName: core.authority.policy().sourceName,
+      reportIssuer: config.notices.issuer,
+      leapList: () => leap.list,
+      certificateEnds: ends,
+      disk,
+      peers: world.peerWatch,
+      administrationOf: (peer) => world.network.administrationOf(peer),
+      clocks: records,
+      notices: post,
+      serving,
+      history,
+    }),
+  );
+  closers.add(
+    new MonthlyReports(core, (size) =>
+      indexedLog((start, count) => asked((done) => core.ledger.leaves(start, count, done)), history, size),
+    ),
+  );
+  closers.add(new BackupRecords(config.dataDirectory, core));
+  const staff = new StaffMail(config.notices, notifier);
+  const compliance = closers.add(
+    new ComplianceWatch(lookAt(core, history), notifier, async (made) => {
+      if (core.raft.status().role === 'leader') await staff.tell(made);
+    }),
+  );
+  return { records, counts, leap, renewal, ends, disk, history, served, compliance };
+}
+
+export function renderMetrics(
+  { core, world, alarms }: RunningNode,
+  { records, counts, leap, ends, disk, served, compliance }: Components,
+): Promise<string> {
+  const reading = world.clock.reading();
+  const { host } = records;
+  const { taaAlarm: alarm, taaStop: stop } = core.authority.policy();
+  // A clock that knows nothing yet reads 0; then the log says how late it is at least.
+  const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
+  return world.metrics.render({
+    ...coreSnapshot(core),
+    engine: world.store.identity.engine,
+    impairments: served.impairments(),
+    certificates: ends(),
+    alarmAges: alarms.ages,
+    space: disk.space,
+    devices: countDevices(core.authority, now),
+    oldestWaitingNoticeNs: oldestWaitingAge(core.authority, now),
+    clock: {
+      reading,
+      status: served.clockStatus,
+      counts: counts.counts,
+      limits: { alarm, stop },
+      leapTableDaysLeft: leapTableDaysLeft(leap.list, reading.best),
+      leapTableApproved: isLeapListApproved(leap.list, core.authority.leap()),
+      hostOffsetNs: host.offset()?.offsetNs ?? null,
+      hostFindings: host.findings.map(({ code }) => code),
+    },
+    lanes: world.network.statistics(),
+    compliance: compliance.last,
+  });
+}
+
+/** This node as a member in force; undefined while it is none. */
+export const ownMember = ({ authority, options }: NodeCore): Member | undefined =>
+  memberOf(authority.membership().current, options.node);
+
+function endsOf(core: NodeCore, { chain }: TlsMaterial): readonly CertificateEnd[] {
+  const member = ownMember(core);
+  const issuing = member === undefined || member.kind === 'witness' ? null : member.issuingCertificate;
+  return certificateEnds(core.options.node, chain, issuing, Math.floor(Date.now() / 1000));
+}
