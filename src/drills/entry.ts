@@ -20,8 +20,8 @@ import {
 import { numbersIn } from '../operator/register/steps.js';
 import type { Connected } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
-import { requireVersion } from '../operator/orders/acceptance.js';
 import { sendAll, textsDocument } from '../operator/register/entry-documents.js';
+import { requireVersion } from '../operator/answers.js';
 
 /** What a drill is held with. */
 export interface Holding extends Connected {

@@ -5,6 +5,9 @@ import { RpcError } from '../wire/rpc-error.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Connection, Connected } from './connection.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
+import type { Order } from '../authority/orders/index.js';
+import { CliError, exitCodes } from './errors.js';
+import type { Issuer } from '../verify/doubts/key-history.js';
 
 const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
 
@@ -50,4 +53,25 @@ export async function clientsOf(
   await connection.askNewest();
   const { value } = await connection.call('ListClients', { device });
   return value.clients;
+}
+
+/** A cluster with an older state machine could not read the order; this says why. */
+export async function requireVersion(connection: Connection, order: Order): Promise<void> {
+  const { versionFor } = await import('../authority/orders/index.js');
+  const needed = versionFor(order);
+  const { value } = await connection.call('GetStatus', {});
+  if (value.stateMachineVersion >= needed) return;
+  throw new CliError(
+    exitCodes.failed,
+    'STATE_MACHINE_OLDER',
+    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
+  );
+}
+
+/** The members in the genesis, whose issuing keys no record repeats. */
+export async function firstMembers(connection: Connection): Promise<readonly Issuer[]> {
+  const { verifyGenesis } = await import('../verify/genesis.js');
+  const { nodeVerifier } = await import('../base/crypto.js');
+  const { value } = await connection.call('GetGenesis', {});
+  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
 }

@@ -51,9 +51,3 @@ const unlessUnknown = <T>(call: Promise<T>): Promise<T | null> =>
     if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return null;
     throw error;
   });
-
-export const DOUBTS_NOT_KEPT =
-  'Verifiers learn of doubts only from state machine version 7 on: run taactl node raise-version 7, then taactl doubt enter.';
-
-export const UNKNOWN_DOUBTS =
-  'The cluster does not list all doubts that its log shows. Run taactl doubt enter, so that verifiers learn of them.';

@@ -10,8 +10,6 @@ import {
   membershipTrust,
   type FollowedMembership,
 } from '../verify/members/membership-chain.js';
-import type { Connection } from './connection.js';
-import type { Issuer } from '../verify/doubts/key-history.js';
 
 /**
  * Follows the changes up to the membership that the checkpoint names. Total.
@@ -26,12 +24,4 @@ export function membersOf(genesis: Genesis, members: Uint8Array, note: Uint8Arra
     if (!(error instanceof CborError)) throw error;
     return { ok: false, detail: `the changes of the members cannot be read: ${error.message}` };
   }
-}
-
-/** The members in the genesis, whose issuing keys no record repeats. */
-export async function firstMembers(connection: Connection): Promise<readonly Issuer[]> {
-  const { verifyGenesis } = await import('../verify/genesis.js');
-  const { nodeVerifier } = await import('../base/crypto.js');
-  const { value } = await connection.call('GetGenesis', {});
-  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
 }

@@ -11,10 +11,9 @@ import type { Doubt } from '../verify/doubts/doubt.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connected } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
-import { fingerprintOf } from '../operator/answers.js';
+import { fingerprintOf, firstMembers } from '../operator/answers.js';
 import { unitsOf } from '../operator/units.js';
-import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/doubts.js';
-import { firstMembers } from '../operator/members-of.js';
+import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 
 /** A key, and the certificate with which it was given, if it was. */
 export interface GivenKey {

@@ -9,7 +9,7 @@ import type { printPlanned } from './dry-run.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import { waitingIn } from './waiting.js';
-import { requireVersion } from '../../../src/operator/orders/acceptance.js';
+import { requireVersion } from '../../../src/operator/answers.js';
 
 type Fields = readonly (readonly [name: string, value: string])[];
 

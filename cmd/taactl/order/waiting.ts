@@ -4,7 +4,7 @@ import type { Committed } from '../../../src/operator/ordering.js';
 import type { Json } from '../../shared/output/output.js';
 import type { Session } from '../cli/settings.js';
 import { exitCodes } from '../../../src/operator/errors.js';
-import { missingOf, waitsUntilText } from '../../../src/operator/orders/proposal.js';
+import { missingOf, waitsUntilText } from '../../../src/operator/orders/waiting.js';
 
 export interface Waiting {
   readonly json: Readonly<Record<string, Json>>;

@@ -25,8 +25,8 @@ import { entryKinds } from '../../register/kinds.js';
 import { lacksOf, lastDay, standingOf } from '../../register/standing.js';
 import { drillDaysAt, entriesIn, today, type KnownEntry } from '../../operator/register/entries.js';
 import { approvalOf, endingOf, seen, withoutExpiry } from '../../operator/orders/votes.js';
-import { isBeforeFirstTime, missingOf } from '../../operator/orders/proposal.js';
 import { sourceAt } from '../../auditor/compliance-source.js';
+import { isBeforeFirstTime, missingOf } from '../../operator/orders/waiting.js';
 
 async function waitingAt({ connection }: Reach): Promise<readonly api.Waiting[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {

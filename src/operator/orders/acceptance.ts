@@ -5,7 +5,6 @@ import type { Connection } from '../connection.js';
 import { statementFor, type Details } from '../ordering.js';
 import type { CheckOrderResponse__Output } from '../../wire/gen/taa/v1/CheckOrderResponse.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { CliError, exitCodes } from '../errors.js';
 
 export type Check = CheckOrderResponse__Output;
 
@@ -33,16 +32,3 @@ export const checkOrder = async (
 /** Null if the order would be accepted, or was not checked. */
 export const refusalText = (check: Check | null): string | null =>
   check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
-
-/** A cluster with an older state machine could not read the order; this says why. */
-export async function requireVersion(connection: Connection, order: Order): Promise<void> {
-  const { versionFor } = await import('../../authority/orders/index.js');
-  const needed = versionFor(order);
-  const { value } = await connection.call('GetStatus', {});
-  if (value.stateMachineVersion >= needed) return;
-  throw new CliError(
-    exitCodes.failed,
-    'STATE_MACHINE_OLDER',
-    `${order.command} needs version ${needed} of the state machine, the cluster is at ${value.stateMachineVersion}; once every member runs a program that knows it: taactl node raise-version ${needed}`,
-  );
-}

@@ -39,3 +39,9 @@ export async function doubtChanges(
     to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order, leap),
   }));
 }
+
+export const DOUBTS_NOT_KEPT =
+  'Verifiers learn of doubts only from state machine version 7 on: run taactl node raise-version 7, then taactl doubt enter.';
+
+export const UNKNOWN_DOUBTS =
+  'The cluster does not list all doubts that its log shows. Run taactl doubt enter, so that verifiers learn of them.';

@@ -12,9 +12,6 @@ import { isSignedBy, readSignedOrder, type SignedOrder } from '../../verify/orde
 import { RpcError } from '../../wire/rpc-error.js';
 import { CliError, exitCodes } from '../errors.js';
 import { fingerprintOf } from '../answers.js';
-import { taiNs } from '../../time/types.js';
-import type { WaitingOrder__Output } from '../../wire/gen/taa/v1/WaitingOrder.js';
-import { utc } from '../time-text.js';
 
 export interface Proposal {
   readonly leaf: number;
@@ -120,17 +117,3 @@ export async function recordAt(connection: Connection, leaf: number): Promise<Cb
   if (record !== null && isMap(record)) return record;
   throw new CliError(exitCodes.failed, 'BEYOND_LOG', `there is no record at leaf ${leaf}`);
 }
-
-export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
-  Math.max(0, signatures - 1 - approvedBy.length);
-
-/** Unit: TAI ns. No deadline of a cluster that knew the time lies in 1970. */
-const END_OF_1970 = 365n * 86_400_000_000_000n;
-
-/** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */
-export const isBeforeFirstTime = (until: bigint): boolean => until < END_OF_1970;
-
-export const waitsUntilText = (until: bigint): string =>
-  isBeforeFirstTime(until)
-    ? 'the first clock synchronises; then it lapses, and must be given again'
-    : utc(taiNs(until));

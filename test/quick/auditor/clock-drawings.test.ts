@@ -32,7 +32,7 @@ function isWellFormed(xml: string): boolean {
   const rest = xml
     .replace(/^<\?xml [^?]*\?>\n/, '')
     .replace(
-      /<(\/?)([a-z]\w*)((?: [\w:-]+="[^"<&]*(?:&(?:amp|lt|gt|quot|apos);[^"<&]*)*")*)(\/?)>/gi,
+      /<(\/?)([a-z]\w*)((?: [\w:-]+="[^"<&]*(?:&(?:amp|lt|gt|quot|#39);[^"<&]*)*")*)(\/?)>/gi,
       (_all, end: string, name: string, _attributes, closed: string) => {
         if (end === '/') return open.pop() === name ? '' : '<';
         if (open.length === 0) roots++;
@@ -40,7 +40,7 @@ function isWellFormed(xml: string): boolean {
         return '';
       },
     );
-  const texts = rest.replace(/&(amp|lt|gt|quot|apos);/g, '');
+  const texts = rest.replace(/&(amp|lt|gt|quot|#39);/g, '');
   return open.length === 0 && roots === 1 && !/[<&]/.test(texts);
 }
 

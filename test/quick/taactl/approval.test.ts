@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { statementFields } from '../../../src/operator/orders/text.js';
-import { proposalAt, waitsUntilText } from '../../../src/operator/orders/proposal.js';
+import { proposalAt } from '../../../src/operator/orders/proposal.js';
 import { WAITS } from '../../../src/authority/approval/waiting-orders.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
@@ -14,6 +14,7 @@ import { taiNs } from '../../../src/time/types.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
 import type { Person } from '../../../src/verify/members/people.js';
 import { hasSpareApprover } from '../../../src/operator/orders/approvers.js';
+import { waitsUntilText } from '../../../src/operator/orders/waiting.js';
 
 const cluster = 'taa.example';
 const ada = softwareSigner(generateKey('ecdsa-p256'));

@@ -8,7 +8,7 @@ import type { WaitingOrder__Output } from '../../../../src/wire/gen/taa/v1/Waiti
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import type { Fields } from '../../../../src/operator/orders/text.js';
 import { submitOrder } from '../../order/submit.js';
-import { type Proposal, missingOf, waitsUntilText } from '../../../../src/operator/orders/proposal.js';
+import type { Proposal } from '../../../../src/operator/orders/proposal.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { approvalOf, endingOf, seen, textOf } from '../../../../src/operator/orders/votes.js';
@@ -16,6 +16,7 @@ import type { Connected } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, needed, optional } from '../../../shared/options.js';
+import { missingOf, waitsUntilText } from '../../../../src/operator/orders/waiting.js';
 
 const order = {
   type: 'number',

@@ -13,11 +13,15 @@ import { print, withConnection, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { Connected } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { requireVersion } from '../../../../src/operator/orders/acceptance.js';
-import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
-import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../../../../src/operator/doubts.js';
+import {
+  doubtSentence,
+  periodText,
+  DOUBTS_NOT_KEPT,
+  UNKNOWN_DOUBTS,
+} from '../../../../src/operator/orders/doubt-changes.js';
 import { optional } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
+import { requireVersion } from '../../../../src/operator/answers.js';
 
 const doubtNumber = {
   type: 'string',

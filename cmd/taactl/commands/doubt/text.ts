@@ -12,7 +12,7 @@ import type { DoubtsInLog } from '../../../../src/verify/doubts/doubts-in-log.js
 import { written } from '../../cli/durations.js';
 import type { Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { firstMembers } from '../../../../src/operator/members-of.js';
+import { firstMembers } from '../../../../src/operator/answers.js';
 
 /** What the log of the most recent node shows, and how many leaves that is. */
 export async function readDoubts(

@@ -11,7 +11,6 @@ import { printable, renderFields } from '../../../shared/output/table.js';
 import { waitingIn } from '../../order/waiting.js';
 import type { Connected } from '../../../../src/operator/connection.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
-import { requireVersion } from '../../../../src/operator/orders/acceptance.js';
 import {
   type Holding,
   type Drill,
@@ -21,6 +20,7 @@ import {
   attach,
   finish,
 } from '../../../../src/drills/entry.js';
+import { requireVersion } from '../../../../src/operator/answers.js';
 
 const ASK_AGAIN_MS = 500;
 

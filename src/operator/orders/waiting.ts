@@ -1,0 +1,19 @@
+/** How many signatures a waiting order lacks, and until when it waits. */
+
+import { taiNs } from '../../time/types.js';
+import type { WaitingOrder__Output } from '../../wire/gen/taa/v1/WaitingOrder.js';
+import { utc } from '../time-text.js';
+
+export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
+  Math.max(0, signatures - 1 - approvedBy.length);
+
+/** Unit: TAI ns. No deadline of a cluster that knew the time lies in 1970. */
+const END_OF_1970 = 365n * 86_400_000_000_000n;
+
+/** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */
+export const isBeforeFirstTime = (until: bigint): boolean => until < END_OF_1970;
+
+export const waitsUntilText = (until: bigint): string =>
+  isBeforeFirstTime(until)
+    ? 'the first clock synchronises; then it lapses, and must be given again'
+    : utc(taiNs(until));
