@@ -2,6 +2,7 @@
 // test/quick/wire/generated.test.ts fails when one is not current.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { recordsPage } from './records-page.js';
 
 const compiled = (module) => import(join(import.meta.dirname, '..', 'dist', 'src', module));
 
@@ -168,6 +169,7 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 
 /** Each page by its name in docs/, as a function that writes it. */
 export const referencePages = {
+  'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,
   'reference/metrics.md': metrics,
   'reference/access.md': accessRules,

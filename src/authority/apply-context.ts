@@ -14,6 +14,8 @@ import type { Happened } from './commands/commands.js';
 import { encodeLabItems, encodeRecord, leafRandom, type RecordFields, type RecordType } from './records.js';
 import type { State } from './state.js';
 import type { StatementCodec } from './audits/statements.js';
+import type { DelayFields } from './records/declaration.js';
+import type { Exact } from './records/fields.js';
 
 export interface AuthorityDeps {
   readonly verifier: SignatureVerifier;
@@ -65,7 +67,7 @@ export class Turn {
   }
 
   /** The fields that mark a record as delayed; none if it is not. */
-  get delay(): RecordFields {
+  get delay(): DelayFields {
     return this.happened === undefined ? {} : { delayed: true, happened: { ...this.happened } };
   }
 
@@ -85,7 +87,10 @@ export class Turn {
    * a record that is too long refuses the command, and a refused command must not have changed anything.
    * @throws RecordTooLong
    */
-  record(type: RecordType, fields: RecordFields): LeafIndex {
+  record<T extends RecordType, F extends RecordFields<T>>(
+    type: T,
+    fields: F & Exact<F, RecordFields<T>>,
+  ): LeafIndex {
     const leaf = this.nextLeaf;
     const rnd = leafRandom(this.digest, this.index, this.leaves.length);
     const record = encodeRecord({ type, time: this.time, index: this.index, node: this.node, rnd }, fields);

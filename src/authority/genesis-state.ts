@@ -9,7 +9,7 @@ import { bornMembers } from './members/members.js';
 import { emptyOutbox } from './subscribers/outbox.js';
 import { bornPeople } from './members/people.js';
 import { encodePolicy, partSince6, policyOfGenesis } from './policy.js';
-import { encodeRecord, leafRandom } from './records.js';
+import { encodeRecord, leafRandom, type RecordFields } from './records.js';
 import { RegisterState } from './entries/register-state.js';
 import { bornReports } from './subscribers/reports.js';
 import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
@@ -61,7 +61,7 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
       members: genesis.members.map(({ id, site, kind }) => ({ id, site, kind })),
       policy: encodePolicy(policy),
       stateMachineVersion: version,
-    },
+    } satisfies RecordFields<'genesis'>,
   );
   return { state, leaf };
 }

@@ -4,7 +4,7 @@
  */
 
 import { NS_PER_MS, NS_PER_S, durNs, type DurNs, DAY } from '../time/types.js';
-import { CborError, type CborMap, type CborObject } from '../base/cbor.js';
+import { CborError, type CborMap } from '../base/cbor.js';
 import { asOneOf, parse, readMap, type CborReader } from '../base/cbor-reader.js';
 import { isOid } from '../base/der.js';
 import { taaOids } from '../base/oids.js';
@@ -12,6 +12,7 @@ import { DRILL_DAYS, drills, type DrillDays } from '../register/drills.js';
 import { AuthorityError } from './errors.js';
 import { personRoles } from '../verify/members/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from './model.js';
+import type { RecordFields } from './records.js';
 
 const MAX_LENGTH = 3_653n * DAY;
 /** People who must sign one order. */
@@ -31,7 +32,11 @@ export const DEFAULT_AUDIT_POLICY: AuditPolicy = {
 };
 
 const auditKeys = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'] as const;
-const textKeys = ['policyOid', 'sourceOid', 'sourceName'] as const;
+
+type RecordedPolicy = RecordFields<'clusterPolicy'>['policy'];
+type RecordedChange = {
+  readonly [K in Exclude<keyof RecordedPolicy, 'audit' | 'version'>]?: RecordedPolicy[K] | undefined;
+} & { readonly audit: RecordFields<'devicePolicy'>['policy'] };
 
 /** A change of the cluster's policy. What is absent stays as it is. */
 export interface PolicyChange {
@@ -212,21 +217,25 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
 const dayIf = (reportDay: number | undefined): { readonly reportDay?: number } =>
   reportDay === undefined ? {} : { reportDay };
 
-export function encodeAuditPolicy(policy: Partial<AuditPolicy>): CborObject {
-  return Object.fromEntries(auditKeys.map((key) => [key, policy[key]]));
+export function encodeAuditPolicy<P extends Partial<AuditPolicy>>(policy: P): Pick<P, keyof AuditPolicy> {
+  return Object.fromEntries(auditKeys.map((key) => [key, policy[key]])) as Pick<P, keyof AuditPolicy>;
 }
 
-export function encodePolicy(policy: ClusterPolicy): CborObject {
-  return { ...encodeChange(policy), version: policy.version };
+export function encodePolicy(policy: ClusterPolicy): RecordedPolicy {
+  const { version, audit, taaAlarm, taaStop, confirmBy, policyOid, sourceOid, sourceName } = policy;
+  const required = { version, taaAlarm, taaStop, confirmBy, policyOid, sourceOid, sourceName };
+  return { ...encodeChange(policy), ...required, audit: encodeAuditPolicy(audit) };
 }
 
-export function encodeChange(change: PolicyChange): CborObject {
+export function encodeChange(change: PolicyChange): RecordedChange {
   return {
     audit: encodeAuditPolicy(change.audit),
     taaAlarm: change.taaAlarm,
     taaStop: change.taaStop,
     confirmBy: change.confirmBy,
-    ...Object.fromEntries(textKeys.map((key) => [key, change[key]])),
+    policyOid: change.policyOid,
+    sourceOid: change.sourceOid,
+    sourceName: change.sourceName,
     approvals: change.approvals && approvalsBody(change.approvals),
     reportDay: change.reportDay,
     suspensionNotice: change.suspensionNotice,
@@ -245,7 +254,7 @@ function readDrillDays(reader: CborReader): DrillDays {
   return Object.fromEntries(named);
 }
 
-const approvalsBody = ({ permits, routine }: Approvals): CborObject => ({
+const approvalsBody = ({ permits, routine }: Approvals): RecordedPolicy['approvals'] => ({
   permits: permits && { ...permits },
   routine: routine && { ...routine },
 });

@@ -10,8 +10,10 @@
 import type { TaiNs } from '../time/types.js';
 import { RECORD_VERSION } from '../verify/log/audit-records.js';
 import { concat } from '../base/bytes.js';
-import { encode, type CborInput } from '../base/cbor.js';
+import { encode } from '../base/cbor.js';
 import { sha256 } from '../base/crypto.js';
+import type { RecordDeclaration } from './records/declaration.js';
+import { recordTypes, type RecordFields, type RecordType } from './records/index.js';
 
 /** Retention classes, with the shortest time for which a record of the class is kept. Years. */
 export const retentionClasses = {
@@ -27,171 +29,20 @@ export const retentionClasses = {
 
 export type RetentionClass = keyof typeof retentionClasses;
 
-interface RecordInfo {
-  readonly retention: RetentionClass;
-  /** What the record says, as a sentence. */
-  readonly says: string;
-}
+export { recordTypes, type RecordFields, type RecordType } from './records/index.js';
 
-const info = (retention: RetentionClass, says: string): RecordInfo => ({ retention, says });
-
-export const recordTypes = {
-  genesis: info(
-    'evidence',
-    'A cluster was born from this genesis document, with these members and this policy.',
-  ),
-  registration: info('evidence', 'A device was registered; names and contacts are in the detached body.'),
-  deregistration: info('evidence', 'The registration of a device that was never measured was taken back.'),
-  devicePolicy: info('evidence', 'The overrides of a device’s audit policy were replaced.'),
-  clusterPolicy: info('evidence', 'The cluster’s policy was changed; the whole policy now in force.'),
-  stopOrder: info('evidence', 'A device was ordered to stop issuing.'),
-  stopRelease: info('evidence', 'A stop order was lifted.'),
-  holdRelease: info('evidence', 'People confirmed the staff and ended the hold on devices after a recovery.'),
-  stopAcknowledgement: info('evidence', 'A device acknowledged a stop order; its signed statement.'),
-  serviceSuspended: info('evidence', 'Somebody ordered an interruption of the service; the signed order.'),
-  serviceTerminated: info('evidence', 'Somebody ordered that the service ends for good; the signed order.'),
-  serviceResumed: info('evidence', 'An interruption of the service was ended or called off.'),
-  interruption: info('evidence', 'An interruption of the service began or ended.'),
-  credential: info(
-    'evidence',
-    'A key of a device was added, suspended, restored, or reported as compromised.',
-  ),
-  units: info(
-    'evidence',
-    'The certificates of a device’s time-stamping units were replaced; they are the detached body.',
-  ),
-  orderProposed: info('evidence', 'An order was signed that needs more signatures, and waits for them.'),
-  orderVote: info('evidence', 'Somebody approved or rejected a waiting order, or withdrew their own.'),
-  orderLapsed: info(
-    'evidence',
-    'A waiting order ended without effect: its time had passed, or another order ended it.',
-  ),
-  subscriber: info(
-    'evidence',
-    'Name, language and contacts of a subscriber were replaced; they are in the detached body.',
-  ),
-  subscriberErased: info(
-    'evidence',
-    'Earlier names and contacts of a subscriber were erased at every node; the signed order.',
-  ),
-  noticeOrder: info(
-    'evidence',
-    'A person has subscribers told something; the words are in the detached body.',
-  ),
-  noticeText: info('evidence', 'The text of one kind of notice was replaced; it is the detached body.'),
-  noticesSent: info('evidence', 'Notices arrived at contacts of subscribers, or were refused there.'),
-  noticeAcknowledgement: info(
-    'evidence',
-    'A device acknowledged a notice, and all before it; its signed statement.',
-  ),
-  notice: info(
-    'evidence',
-    'Subscribers have to be told something: whom, what, and which record it is about.',
-  ),
-  issuerRenewed: info('evidence', 'A node got a new issuing certificate, for the same key or a new one.'),
-  keyCompromised: info('evidence', 'Somebody else may have this key: it never comes back, in any role.'),
-  doubtCorrected: info('evidence', 'The period of a doubt was corrected; the signed order.'),
-  doubtWithdrawn: info('evidence', 'A doubt was withdrawn; the signed order.'),
-  doubtsEntered: info('evidence', 'Doubts with earlier causes in the log were entered; the signed order.'),
-  doubtRoot: info('evidence', 'The root over all lists of doubts at this time; they are the detached body.'),
-  keyDestroyed: info('evidence', 'A node destroyed its copy of a key that was replaced or compromised.'),
-  versionRaised: info('evidence', 'The state machine version was raised.'),
-  sitePreference: info('evidence', 'An administrator ordered at which site the leader should be, if at any.'),
-  person: info(
-    'evidence',
-    'A person was appointed, suspended or restored, or got a new key; the signed order.',
-  ),
-  membershipOrder: info('evidence', 'A member was ordered in, out, or to vote; the signed order.'),
-  membershipChanged: info(
-    'evidence',
-    'Consensus took a configuration; with `inForce` an order is fulfilled by it.',
-  ),
-  membershipAttested: info('evidence', 'A published checkpoint states the new membership; the checkpoint.'),
-  recovery: info(
-    'evidence',
-    'The majority was lost for good and one member goes on alone: a new incarnation of the cluster; the signed order and who allowed it.',
-  ),
-  membershipAnomaly: info('evidence', 'Consensus took a configuration that no order covers.'),
-  measurement: info('evidence', 'A clock was measured: the facts, the policy in force, and the judgement.'),
-  confirmation: info(
-    'evidence',
-    'A later clock sample, or rounds among the peers, confirmed the clock that measured.',
-  ),
-  certificate: info('evidence', 'The certificate over a measurement was issued.'),
-  voided: info('evidence', 'A measurement was given up before it was certified, and why.'),
-  clockComparison: info('evidence', 'TAA clock − source, as measured, with its uncertainty.'),
-  clockTransition: info('operation', 'A node’s clock changed its state.'),
-  clockRelease: info('evidence', 'An operator released a node’s clock: which latch, and why.'),
-  clockAnomaly: info('operation', 'Something about a clock or its sources was not as it should be.'),
-  leapTable: info('evidence', 'A leap-second table was approved; the file is the detached body.'),
-  leapEntry: info('evidence', 'An operator entered what was announced about the end of a month.'),
-  leapCheck: info(
-    'evidence',
-    'A node’s daily check, preset or execution of a leap second, or a midnight that passed in doubt.',
-  ),
-  commonView: info(
-    'evidence',
-    'NICT − own reference by GNSS common view, known after the fact; the files are the detached body.',
-  ),
-  circularT: info(
-    'evidence',
-    'UTC − UTC(NICT) from a BIPM Circular T, known after the fact; the file is the detached body.',
-  ),
-  sessionOpened: info('access', 'A device opened a session with a node.'),
-  sessionClosed: info('access', 'A session ended.'),
-  nodeStarted: info('operation', 'A node’s process started.'),
-  nodeStopping: info('operation', 'A node’s process stops as ordered.'),
-  nodeReport: info(
-    'operation',
-    'A node’s daily report: its files, versions, listeners, sources, keys, algorithms, and the clocks of other servers.',
-  ),
-  backupMade: info('operation', 'A backup of a node was made, read back and verified: how far it goes.'),
-  diverged: info('operation', 'A node found that its own tree differs from the published one.'),
-  stateDigest: info(
-    'operation',
-    'The digest of the replicated state before this entry: what a snapshot is proven by.',
-  ),
-  entryOpened: info('evidence', 'Entries of the register were opened; the signed order.'),
-  entryChanged: info(
-    'evidence',
-    'An entry of the register came to another stage, or was corrected; the signed order.',
-  ),
-  entryClosed: info('evidence', 'An entry of the register was closed; the signed order.'),
-  documentErased: info('evidence', 'A document was erased at every node; the signed order.'),
-  incident: info('evidence', 'An incident was opened in the register because of another record.'),
-  forkEvidence: info('evidence', 'Two checkpoints were seen that no one log can have.'),
-  report: info(
-    'evidence',
-    'A node derived the report of a subscriber on one month; its number, and the hash of the file.',
-  ),
-  reportConfirmed: info('evidence', 'A node of another site derived the same report.'),
-  reportDisputed: info('evidence', 'A node derived another file for a report.'),
-  reportNote: info('evidence', 'A special note for the reports on one month; its text is the detached body.'),
-  accessDenied: info(
-    'access',
-    'Someone was turned away: the first time in a minute, or how often in a past one.',
-  ),
-  logRead: info(
-    'access',
-    'A person read what the log holds of others: the first time in an hour, or how often in a past one.',
-  ),
-  refused: info('access', 'A command was refused, and why.'),
-  labItem: info('laboratory', 'Opaque bytes, appended to measure the log itself.'),
-} as const satisfies Record<string, RecordInfo>;
-
-export type RecordType = keyof typeof recordTypes;
-
-export interface CatalogueEntry extends RecordInfo {
+export interface CatalogueEntry extends Pick<RecordDeclaration, 'retention' | 'says'> {
   readonly type: RecordType;
   readonly minimumYears: number;
 }
 
 /** Every record type with its retention, as the accreditation criteria require. */
 export const recordCatalogue: readonly CatalogueEntry[] = Object.entries(recordTypes).map(
-  ([type, entry]) => ({
+  ([type, { retention, says }]) => ({
     type: type as RecordType,
-    ...entry,
-    minimumYears: retentionClasses[entry.retention].minimumYears,
+    retention,
+    says,
+    minimumYears: retentionClasses[retention].minimumYears,
   }),
 );
 
@@ -208,12 +59,8 @@ export interface RecordHead {
   readonly rnd: Uint8Array;
 }
 
-/** The fields of one record type. They must not reuse a name of the head. */
-export type RecordFields = { readonly [key: string]: CborInput | undefined } & {
-  readonly [K in keyof RecordHead | 'v' | 'ret']?: never;
-};
-
-export function encodeRecord(head: RecordHead, fields: RecordFields): Uint8Array {
+/** @param fields of the record's type. They are checked by `Turn.record`, or by `satisfies RecordFields<…>`. */
+export function encodeRecord(head: RecordHead, fields: object): Uint8Array {
   const { type, time, index, node, rnd } = head;
   // The spread comes last: V8 adds properties after a spread one by one, which takes longer than the whole encoding.
   return encode({
@@ -254,10 +101,9 @@ export function encodeLabItems(
   items: readonly Uint8Array[],
 ): readonly Uint8Array[] {
   const { time, index, node } = head;
-  const template = encodeRecord(
-    { type: 'labItem', time, index, node, rnd: new Uint8Array(16) },
-    { data: new Uint8Array(0) },
-  );
+  const template = encodeRecord({ type: 'labItem', time, index, node, rnd: new Uint8Array(16) }, {
+    data: new Uint8Array(0),
+  } satisfies RecordFields<'labItem'>);
   // Keys are ordered by length, then bytewise: v, ret, rnd, data, node, …
   const beforeRnd =
     1 + keyLength('v') + 1 + keyLength('ret') + 1 + 'laboratory'.length + keyLength('rnd') + 1;

@@ -11,6 +11,7 @@ import { entryNumbered } from '../operator/register/entries.js';
 import type { Connected } from '../operator/connection.js';
 import { CliError, exitCodes } from '../operator/errors.js';
 import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+import { recordAs } from '../authority/records/index.js';
 
 const reason = 'drill';
 
@@ -119,8 +120,9 @@ async function closeIncident(holding: Holding, stop: number): Promise<void> {
   const question = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
   const [found] = await reader.find({ ...question, end: await reader.size() });
   const record = found === undefined ? null : recordOf(found.leaf);
-  const number = record?.get('because') === stop ? record.get('entry') : null;
-  if (typeof number !== 'number') return;
+  const incident = recordAs('incident', record);
+  const number = incident?.because === stop ? incident.entry : undefined;
+  if (number === undefined) return;
   const { kind, changed: after, closed } = await entryNumbered(holding, number);
   if (closed === null)
     await order({ command: 'closeEntry', entry: number, kind, after, outcome: 'done', reason });

@@ -4,12 +4,13 @@
  */
 
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/types.js';
-import { CborError, type CborMap, type CborValue } from '../base/cbor.js';
-import { CborReader, isMap } from '../base/cbor-reader.js';
+import { CborError, type CborMap } from '../base/cbor.js';
+import { asOneOf } from '../base/cbor-reader.js';
 import { verdicts, type StatementVerdict } from '../verify/certificate/statement-facts.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import type { AuditSample } from '../authority/model.js';
 import { bestSample, measuredAt } from '../authority/audits/verdict.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '../authority/records/index.js';
 
 /** What became of an audit that was passed. */
 export type AuditEnd =
@@ -125,75 +126,67 @@ export const auditTypes: readonly string[] = ['measurement', 'certificate', 'voi
 
 /** What a record says about an audit; null if it is about something else. @throws CborError if it cannot be read */
 export function factIn(leaf: number, record: CborMap): AuditFact | null {
-  switch (record.get('type')) {
+  const { type } = commonOf(record);
+  switch (type) {
     case 'measurement':
-      return { kind: 'measured', row: rowIn(leaf, new CborReader(record, `leaf ${leaf}`)) };
+      return { kind: 'measured', row: rowIn(leaf, strictFieldsOf(type, record, leaf)) };
     case 'certificate':
     case 'voided':
-      return endIn(leaf, new CborReader(record, `leaf ${leaf}`));
+      return endIn(leaf, type, record);
     default:
       return null;
   }
 }
 
-function endIn(leaf: number, reader: CborReader): AuditFact {
-  const at = { leaf, recorded: taiNs(reader.int64('time')) };
+function endIn(leaf: number, type: 'certificate' | 'voided', record: CborMap): AuditFact {
+  const reader = strictFieldsOf(type, record, leaf);
+  const at = { leaf, recorded: taiNs(reader.time) };
   const end: AuditEnd =
-    reader.text('type') === 'certificate'
+    type === 'certificate'
       ? { kind: 'certified', ...at }
-      : { kind: 'voided', ...at, reason: reader.text('reason') };
-  return { kind: 'ended', device: reader.text('device'), sequence: reader.uint('sequence'), end };
+      : { kind: 'voided', ...at, reason: strictFieldsOf(type, record, leaf).reason };
+  return { kind: 'ended', device: reader.device, sequence: reader.sequence, end };
 }
 
-function rowIn(leaf: number, reader: CborReader): AuditRow {
-  const judgement = partOf(reader, 'judgement');
-  const policy = partOf(reader, 'policy');
-  const length = (from: CborReader, key: string): DurNs => durNs(from.int64(key));
+function rowIn(leaf: number, reader: StrictRecord<'measurement'>): AuditRow {
+  const { judgement, policy } = reader;
   return {
-    device: reader.text('device'),
-    sequence: reader.uint('sequence'),
+    device: reader.device,
+    sequence: reader.sequence,
     leaf,
-    node: reader.text('node'),
-    recorded: taiNs(reader.int64('time')),
+    node: reader.node,
+    recorded: taiNs(reader.time),
     found: foundIn(reader, judgement),
-    taiMinusUtc: reader.int('taiMinusUtc'),
-    verdict: judgement.oneOf('verdict', verdicts),
-    reason: judgement.text('reason'),
-    limit: length(policy, 'limit'),
-    interval: length(policy, 'interval'),
-    lease: length(policy, 'lease'),
-    certificateLife: length(policy, 'certificateLife'),
-    policyVersion: reader.uint('policyVersion'),
+    taiMinusUtc: reader.taiMinusUtc,
+    verdict: asOneOf(judgement.verdict, verdicts, 'judgement.verdict'),
+    reason: judgement.reason,
+    limit: durNs(policy.limit),
+    interval: durNs(policy.interval),
+    lease: durNs(policy.lease),
+    certificateLife: durNs(policy.certificateLife),
+    policyVersion: reader.policyVersion,
     end: null,
   };
 }
 
-function foundIn(reader: CborReader, judgement: CborReader): Found | null {
-  const best = bestSample(reader.array('samples', readSample));
+function foundIn(
+  reader: StrictRecord<'measurement'>,
+  judgement: StrictRecord<'measurement'>['judgement'],
+): Found | null {
+  const best = bestSample(reader.samples.map(readSample));
   if (best === null) return null;
-  const [taaLow, taaHigh] = [durNs(reader.int64('taaLow')), durNs(reader.int64('taaHigh'))];
+  const [taaLow, taaHigh] = [durNs(reader.taaLow), durNs(reader.taaHigh)];
   const at = measuredAt({ taaLow, taaHigh }, best);
   return {
     earliest: taiNs(at.earliest),
     latest: taiNs(at.latest),
-    low: durNs(judgement.int64('low')),
-    high: durNs(judgement.int64('high')),
+    low: durNs(judgement.low),
+    high: durNs(judgement.high),
   };
 }
 
-/** A later version may add keys to it. */
-function partOf(reader: CborReader, key: string): CborReader {
-  const value = reader.value(key);
-  if (!isMap(value)) throw new CborError('wrongType', key, 'a map is expected');
-  return new CborReader(value, key);
+function readSample([t1, t2, t3, t4]: readonly bigint[]): AuditSample {
+  if (t1 === undefined || t2 === undefined || t3 === undefined || t4 === undefined)
+    throw new CborError('wrongType', 'samples', 'four instants are expected');
+  return { t1: taiNs(t1), t2: taiNs(t2), t3: taiNs(t3), t4: taiNs(t4) };
 }
-
-function readSample(value: CborValue, path: string): AuditSample {
-  const [t1, t2, t3, t4] = Array.isArray(value) ? (value as readonly CborValue[]).map(instantIn) : [];
-  if (t1 == null || t2 == null || t3 == null || t4 == null)
-    throw new CborError('wrongType', path, 'four instants are expected');
-  return { t1, t2, t3, t4 };
-}
-
-const instantIn = (value: CborValue): TaiNs | null =>
-  typeof value === 'number' || typeof value === 'bigint' ? taiNs(BigInt(value)) : null;

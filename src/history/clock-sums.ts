@@ -6,6 +6,7 @@
 import { encode, type CborMap } from '../base/cbor.js';
 import { CborReader, decodeMap } from '../base/cbor-reader.js';
 import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '../time/types.js';
+import { strictFieldsOf } from '../authority/records/index.js';
 
 /** Comparisons of one node: TAA − UTC(NICT). */
 export interface ClockSum {
@@ -60,20 +61,20 @@ function beginningOfSum(time: bigint, grain: Grain): TaiNs {
  * @throws CborError if it cannot be read
  */
 export function comparisonIn(leaf: number, record: CborMap, grain: Grain = 'day'): ClockSum | null {
-  if (record.get('role') !== 'reference') return null;
-  const reader = new CborReader(record, `leaf ${leaf}`);
-  const offset = durNs(reader.int64('offset'));
+  const reader = strictFieldsOf('clockComparison', record, leaf);
+  if (reader.raw('role') !== 'reference') return null;
+  const offset = durNs(reader.offset);
   return {
-    node: reader.text('node'),
-    from: beginningOfSum(reader.int64('time'), grain),
+    node: reader.node,
+    from: beginningOfSum(reader.time, grain),
     count: 1,
     lowest: offset,
     highest: offset,
     totalS: offset / NS_PER_S,
     totalNs: offset % NS_PER_S,
-    uncertainty: durNs(reader.int64('uncertainty')),
-    bound: durNs(reader.optionalInt64('halfWidth') ?? 0n),
-    exceeded: reader.text('level') === 'ok' ? 0 : 1,
+    uncertainty: durNs(reader.uncertainty),
+    bound: durNs(reader.halfWidth ?? 0n),
+    exceeded: reader.level === 'ok' ? 0 : 1,
   };
 }
 

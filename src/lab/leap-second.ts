@@ -25,6 +25,7 @@ import {
   type Sight,
 } from './sight.js';
 import { listOf, type Words } from './words.js';
+import { recordAs } from '../authority/records/index.js';
 
 const LOOK_MS = 250;
 /** Seconds before the leap second at which the laboratory arrives. If a busy machine is not ready by then, the next month gives it more. */
@@ -172,9 +173,9 @@ async function insertedBy({ cluster }: Laboratory, before: Sight, after: Sight):
   const range = { start: recordsIn(before), end: recordsIn(after), limit: 256, newest: false };
   const found = await new LogReader(cluster.operator).find({ filter: { type: 'leapCheck' }, ...range });
   return found.flatMap(({ leaf }) => {
-    const record = recordOf(leaf);
-    const node = record?.get('node');
-    const isInsertion = record?.get('phase') === 'executed' && record.get('change') === 1;
-    return isInsertion && typeof node === 'string' ? [node] : [];
+    const check = recordAs('leapCheck', recordOf(leaf));
+    const node = check?.node;
+    const isInsertion = check?.phase === 'executed' && check.change === 1;
+    return isInsertion && node !== undefined ? [node] : [];
   });
 }

@@ -1,7 +1,7 @@
 /** A notice, as its record has it, in words and numbers that its reader knows. */
 
 import { causeTitle } from '../authority/concerns/titles.js';
-import { noticeKinds, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
+import { noticeKinds, type NoticeFacts, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import type { LeapTable } from '../time/leap-table.js';
@@ -11,6 +11,7 @@ import { formatJst, formatUtc } from '../time/utc-label.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';
 import type { Language } from '../base/language.js';
+import { commonOf, recordAs } from '../authority/records/index.js';
 
 /** A notice with what lies behind it. */
 export interface NoticeRecord {
@@ -24,13 +25,13 @@ export interface NoticeRecord {
 
 /** Null if the record is no notice, or of a kind that this program does not know. */
 export function noticeIn(leaf: number, record: CborMap): NoticeRecord | null {
-  const kind = noticeKinds.find((known) => known === record.get('kind'));
-  const about = record.get('about');
-  const facts = record.get('facts');
-  const time = record.get('time');
-  const isNotice = record.get('type') === 'notice' && typeof about === 'number';
-  return isNotice && kind !== undefined && facts !== undefined && isMap(facts)
-    ? { leaf, kind, about, facts, time: BigInt(time as number | bigint) }
+  const notice = recordAs('notice', record);
+  if (notice === null) return null;
+  const kind = noticeKinds.find((known) => known === notice.kind);
+  const { about, time } = notice;
+  const facts = notice.raw('facts') ?? null;
+  return kind !== undefined && about !== undefined && time !== undefined && isMap(facts)
+    ? { leaf, kind, about, facts, time }
     : null;
 }
 
@@ -55,8 +56,8 @@ export function valuesOf(
   const changes = changesIn(facts, reader.language);
   if (changes !== '') values['changes'] = changes;
   if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], reader.language);
-  const reason = behind?.get('reason');
-  if (typeof reason === 'string' && reason.trim() !== '') values['reason'] = oneLine(reason);
+  const { reason = '' } = commonOf(behind);
+  if (reason.trim() !== '') values['reason'] = oneLine(reason);
   // A report has a number as well; the one in a text is always that of the notice.
   return { ...values, number: String(leaf) };
 }
@@ -121,8 +122,10 @@ const terms: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
 };
 
 function changesIn(facts: CborMap, language: Language): string {
-  const [was, now] = [facts.get('was'), facts.get('now')];
-  if (was === undefined || now === undefined || !isMap(was) || !isMap(now)) return '';
+  const [was = null, now = null] = (['was', 'now'] satisfies (keyof NoticeFacts['termsChanged'])[]).map(
+    (key) => facts.get(key),
+  );
+  if (!isMap(was) || !isMap(now)) return '';
   const length = (value: CborValue | undefined): string => formatNs(BigInt(value as number | bigint));
   return [...now]
     .map(([term, value]) => `- ${terms[language][term] ?? term}: ${length(was.get(term))} → ${length(value)}`)

@@ -5,6 +5,7 @@ import { recordOf } from '../verify/log/audit-records.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
+import { commonOf } from '../authority/records/index.js';
 
 /** The list that was approved last, unless the built-in one is as recent or the node cannot search its log. Subscribers cannot. */
 export async function approvedLeapTable(connection: Connection): Promise<LeapTable> {
@@ -19,8 +20,8 @@ export async function approvedLeapTable(connection: Connection): Promise<LeapTab
       newest: true,
     };
     const [last] = await log.find(question);
-    const hash = last === undefined ? undefined : recordOf(last.leaf)?.get('details');
-    if (!(hash instanceof Uint8Array)) return builtinLeapTable;
+    const hash = last === undefined ? undefined : commonOf(recordOf(last.leaf)).details;
+    if (hash === undefined) return builtinLeapTable;
     const approved = parseLeapTable(
       Buffer.from((await log.body(hash)).body).toString('latin1'),
       'the cluster',

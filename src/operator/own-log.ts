@@ -1,10 +1,11 @@
 /** The log as the people of a subscriber can read it: of one of their devices the evidence, and nothing in between. */
 
 import { DAY } from '../time/types.js';
-import { integerOf, recordOf } from '../verify/log/audit-records.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '../wire/past-audits.js';
 import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
+import { commonOf } from '../authority/records/index.js';
 
 /** Most searches want only the next record, so pages start small. */
 const FIRST_PAGE = 4;
@@ -41,8 +42,7 @@ export class OwnLog extends LogReader {
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       const [next] = await this.#find(middle, high, 1);
-      if (next !== undefined && (integerOf(recordOf(next.leaf)?.get('time')) ?? 0n) < time)
-        low = next.index + 1;
+      if (next !== undefined && (commonOf(recordOf(next.leaf)).time ?? 0n) < time) low = next.index + 1;
       else high = middle;
     }
     return low;

@@ -7,10 +7,10 @@ import type { Connection } from '../operator/connection.js';
 import { EVERYBODY } from '../register/entry.js';
 import { incidentCauseNames, type IncidentCause } from '../register/incidents.js';
 import { NS_PER_S } from '../time/types.js';
-import { integerOf } from '../verify/log/audit-records.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { recordAt } from '../operator/orders/proposal.js';
 import type { KnownEntry } from '../operator/register/entries.js';
+import { commonOf, fieldsOf } from '../authority/records/index.js';
 
 /** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
 export const BEFORE = 600n * NS_PER_S;
@@ -25,20 +25,19 @@ interface Cause {
 /** Null for an incident that a person opened. */
 export async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<Cause | null> {
   const opening = await recordAt(connection, opened);
-  const name = incidentCauseNames.find((known) => known === opening.get('cause'));
-  const leaf = opening.get('because');
-  if (name === undefined || typeof leaf !== 'number') return null;
+  const { cause, because: leaf } = fieldsOf('incident', opening);
+  const name = incidentCauseNames.find((known) => known === cause);
+  if (name === undefined || leaf === undefined) return null;
   const record = await recordAt(connection, leaf);
-  return { name, leaf, record, time: integerOf(record.get('time')) ?? 0n };
+  return { name, leaf, record, time: commonOf(record).time ?? 0n };
 }
 
 export const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /** An entry of the register causes no doubt. These are the doubts of the record that began it, or else those that fall into its time. */
 export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
-  const spki = cause?.record.get('spki');
-  if (spki instanceof Uint8Array)
-    return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
+  const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
+  if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
   if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
   const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
   const during = all.filter(
@@ -47,7 +46,7 @@ export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause 
       (entry.closed === null || (since ?? 0n) <= entry.closed),
   );
   if (cause === null) return during;
-  const node = cause.name === 'clockOutOfTolerance' ? cause.record.get('node') : null;
+  const node = cause.name === 'clockOutOfTolerance' ? commonOf(cause.record).node : null;
   return during.filter((doubt) => doubt.cause === 'clockFault' && doubt.node === node);
 }
 

@@ -3,7 +3,6 @@
  * documents are files beside the log, named by salted hashes, so that they can be erased. The records hold its history.
  */
 
-import type { CborObject } from '../base/cbor.js';
 import { asBytes, asText, type CborReader } from '../base/cbor-reader.js';
 import type { EntryKind } from './kinds.js';
 
@@ -74,7 +73,7 @@ export const NAME = { min: 1, max: 64 } as const;
 
 // ---- as CBOR: fields that are not there say nothing ---------------------------------------------------------------
 
-export const writeFields = (fields: Partial<EntryFields>): CborObject => ({ ...fields });
+export const writeFields = (fields: Partial<EntryFields>): Partial<EntryFields> => ({ ...fields });
 
 /** @throws CborError */
 export function readFields(reader: CborReader): Partial<EntryFields> {

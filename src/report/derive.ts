@@ -6,7 +6,7 @@ import type { AuditRow } from '../history/audit-row.js';
 import type { ClockSum } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import { beginningOf, type Month } from '../time/month.js';
-import { integerOf, recordOf } from '../verify/log/audit-records.js';
+import { recordOf } from '../verify/log/audit-records.js';
 import { leafHash } from '../verify/log/merkle.js';
 import { Circumstances, circumstantialTypes, type EarlierReport } from './core/circumstances.js';
 import { clocksOfMonth } from './core/clock-month.js';
@@ -21,6 +21,7 @@ import {
 } from './core/format.js';
 import { MonthReading, type NoReport } from './core/month-reading.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
+import { commonOf } from '../authority/records/index.js';
 
 export interface PlacedLeaf {
   readonly index: number;
@@ -162,4 +163,4 @@ function upTo(size: number, row: AuditRow): AuditRow {
   return row.end === null || row.end.leaf < size ? row : { ...row, end: null };
 }
 
-const timeOf = (record: CborMap): TaiNs => taiNs(integerOf(record.get('time')) ?? 0n);
+const timeOf = (record: CborMap): TaiNs => taiNs(commonOf(record).time ?? 0n);

@@ -11,6 +11,7 @@ import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';
 import type { Language } from '../base/language.js';
+import { commonOf, fieldsOf } from '../authority/records/index.js';
 
 /** A detached body by its hash; null if it is not kept any more. */
 export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;
@@ -27,15 +28,16 @@ export async function namesInLog(
   let details: Uint8Array | null = null;
   for await (const { leaf } of log.records(['registration', 'units', 'subscriber'], { leaf: 0 })) {
     const record = recordOf(leaf) ?? new Map();
-    if (record.get('type') === 'subscriber') {
-      if (record.get('subscriber') === report.subscriber) details = bytesIn(record, 'details');
+    const { type, device = '' } = commonOf(record);
+    if (type === 'subscriber') {
+      const fields = fieldsOf(type, record);
+      if (fields.subscriber === report.subscriber) details = fields.details ?? null;
       continue;
     }
-    const device = record.get('device') as string;
     if (!reported.has(device)) continue;
     const known = devices.get(device) ?? { name: device, units: [] };
     const found = await contentsOf(body, record);
-    if (record.get('type') === 'registration') devices.set(device, { ...known, name: found.name ?? device });
+    if (type === 'registration') devices.set(device, { ...known, name: found.name ?? device });
     else devices.set(device, { ...known, units: found.certificates.map(subjectOf) });
   }
   const subscriber = details === null ? null : decodeDetails((await body(details)) ?? new Uint8Array(0));
@@ -53,17 +55,14 @@ async function contentsOf(
   body: ReadBody,
   record: CborMap,
 ): Promise<{ readonly name: string | null; readonly certificates: readonly Uint8Array[] }> {
-  const isRegistration = record.get('type') === 'registration';
-  const hash = bytesIn(record, isRegistration ? 'statementHash' : 'details');
-  const bytes = hash === null ? null : await body(hash);
+  const isRegistration = commonOf(record).type === 'registration';
+  const hash = isRegistration
+    ? fieldsOf('registration', record).statementHash
+    : fieldsOf('units', record).details;
+  const bytes = hash === undefined ? null : await body(hash);
   if (bytes === null) return { name: null, certificates: [] };
   if (!isRegistration) return { name: null, certificates: decodeUnits(bytes) ?? [] };
   const order = orNull(() => orderIn(bytes).order);
   const identity = order?.command === 'registerClient' ? order.identity : null;
   return { name: identity && identity.slice(identity.lastIndexOf('/') + 1), certificates: [] };
-}
-
-function bytesIn(record: CborMap, key: string): Uint8Array | null {
-  const value = record.get(key);
-  return value instanceof Uint8Array ? value : null;
 }

@@ -6,9 +6,9 @@ import type { CborMap } from '../base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
 import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';
 import { taiNs, type TaiNs } from '../time/types.js';
-import { integerOf } from '../verify/log/audit-records.js';
 import { AuditQueue } from './core/audit-queue.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
+import { commonOf } from '../authority/records/index.js';
 
 /** Leaves from one on, at least one and at most so many. */
 export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint8Array[]>;
@@ -39,9 +39,10 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
         const record = audit.pick(bytes);
         const isLate = timeOf(record) >= window.to;
         if (isLate && areEmpty()) break;
-        const queue = queues.get(record.get('device') as string);
+        const { type, device = '' } = commonOf(record);
+        const queue = queues.get(device);
         // The ends of earlier audits may still come.
-        if (queue === undefined || (isLate && record.get('type') === 'measurement')) continue;
+        if (queue === undefined || (isLate && type === 'measurement')) continue;
         const fact = factIn(index, record);
         if (fact !== null) queue.add(fact);
       }
@@ -57,7 +58,7 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
   };
 }
 
-const timeOf = (record: CborMap): TaiNs => taiNs(integerOf(record.get('time')) ?? 0n);
+const timeOf = (record: CborMap): TaiNs => taiNs(commonOf(record).time ?? 0n);
 
 async function* leavesOf(
   read: ReadLeaves,
@@ -68,7 +69,7 @@ async function* leavesOf(
   for (let next = start; next < end;) {
     const leaves = await read(next, Math.min(PAGE, end - next));
     for (const leaf of leaves.slice(0, end - next)) {
-      if (types.has(typeIn.pick(leaf).get('type'))) yield { index: next, leaf };
+      if (types.has(commonOf(typeIn.pick(leaf)).type)) yield { index: next, leaf };
       next += 1;
     }
     // Whoever reads in a node must let others have their turn.

@@ -18,8 +18,8 @@ import { WAITS } from '../../authority/approval/waiting-orders.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import type { People, Person } from '../../verify/members/people.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 interface Proposal {
   readonly digest: Uint8Array;
@@ -48,16 +48,15 @@ export class ApprovalsInLog {
   readonly #proposals = new Map<LeafIndex, Proposal>();
 
   momentOf(record: CborMap, people: People, approvals: Approvals | null): Moment {
-    const leaf = record.get('proposal');
-    const proposal = typeof leaf === 'number' ? (this.#proposals.get(leaf) ?? null) : null;
+    const leaf = commonOf(record).proposal;
+    const proposal = leaf !== undefined ? (this.#proposals.get(leaf) ?? null) : null;
     return { people, approvals, proposal };
   }
 
   /** @param order null if the statement is kept beside the log @returns what is wrong with the proposal, or null */
   propose(leaf: LeafIndex, record: CborMap, order: Order | null): string | null {
-    const [digest, signer] = [record.get('waiting'), record.get('signer')];
-    const [time, until] = [integerOf(record.get('time')), integerOf(record.get('until'))];
-    if (!(digest instanceof Uint8Array) || typeof signer !== 'string' || time === null || until === null)
+    const { waiting: digest, signer, time, until } = fieldsOf('orderProposed', record);
+    if (digest === undefined || signer === undefined || time === undefined || until === undefined)
       return 'the proposed order cannot be read';
     if (until !== time + WAITS) return 'the proposed order waits for another time than orders do';
     this.#proposals.set(leaf, {
@@ -76,13 +75,13 @@ export class ApprovalsInLog {
   /** A vote whose signature was checked. @returns what is wrong with it, or null */
   vote(record: CborMap, by: Person, vote: Vote, waiting: Uint8Array, moment: Moment): string | null {
     const { proposal, people } = moment;
-    const leaf = record.get('proposal');
+    const leaf = commonOf(record).proposal;
     const isWaiting = proposal?.ended === null && !proposal.isOvertaken;
-    if (!isWaiting || typeof leaf !== 'number' || !equalBytes(proposal.digest, waiting))
+    if (!isWaiting || leaf === undefined || !equalBytes(proposal.digest, waiting))
       return `${by.name} voted on an order that did not wait`;
-    const index = record.get('index') ?? null;
-    const time = integerOf(record.get('time'));
-    if (time === null || time >= proposal.until) return `${by.name} voted when the order waited no more`;
+    const index = commonOf(record).raw('index') ?? null;
+    const { time } = commonOf(record);
+    if (time === undefined || time >= proposal.until) return `${by.name} voted when the order waited no more`;
     const isOwn = by.name === proposal.signer;
     const question = questionAbout(proposal.order, moment);
     if (vote === 'withdrawn' ? !isOwn : isOwn || !mayApprove(by, question))
@@ -114,11 +113,11 @@ export class ApprovalsInLog {
 
   /** @returns what is wrong with the record that an order ended without effect, or null */
   lapse(record: CborMap, { proposal }: Moment): string | null {
-    const leaf = record.get('proposal');
-    const time = integerOf(record.get('time'));
-    if (proposal?.ended !== null || typeof leaf !== 'number' || time === null)
+    const leaf = commonOf(record).proposal;
+    const { time } = commonOf(record);
+    if (proposal?.ended !== null || leaf === undefined || time === undefined)
       return 'an order ended that did not wait';
-    this.#proposals.set(leaf, { ...proposal, ended: record.get('index') ?? null });
+    this.#proposals.set(leaf, { ...proposal, ended: commonOf(record).raw('index') ?? null });
     return proposal.isOvertaken || time >= proposal.until
       ? null
       : `the order of ${proposal.signer} ended without a reason`;
@@ -134,12 +133,12 @@ export function faultOfSignatures(
   { people, approvals, proposal }: Moment,
 ): string | null {
   // A vote names the proposal, too, and needs no other signature.
-  const hasWaited = record.has('proposal') && !('waiting' in order);
+  const hasWaited = commonOf(record).has('proposal') && !('waiting' in order);
   const question = questionOf(order, people, approvals ?? {}, hasWaited);
   const needed = signaturesNeeded(question, people, signer);
   const isDoubtful =
     question.about !== null && isUnconfirmed(question.about, people, signer, approvals ?? {}, hasWaited);
-  if (isDoubtful !== (record.get('unconfirmed') === true))
+  if (isDoubtful !== (fieldsOf('person', record).unconfirmed === true))
     return `the log does not say as it was whether others confirmed the ${order.command} of ${signer}`;
   if (!hasWaited)
     return needed === 1
@@ -147,7 +146,7 @@ export function faultOfSignatures(
       : `${signer} alone signed the ${order.command}, which takes ${needed} signatures`;
   if (proposal === null || !equalBytes(proposal.digest, sha256(statement)))
     return `the ${order.command} of ${signer} is not the one that was proposed`;
-  if (proposal.ended !== record.get('index') || 1 + proposal.approvedBy.length < needed)
+  if (proposal.ended !== commonOf(record).raw('index') || 1 + proposal.approvedBy.length < needed)
     return `the ${order.command} of ${signer} was carried out without ${needed} signatures`;
   return null;
 }

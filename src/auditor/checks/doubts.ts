@@ -19,6 +19,7 @@ import {
   type DoubtRootRecord,
 } from '../../verify/doubts/lists.js';
 import type { Genesis } from '../../verify/genesis.js';
+import { commonOf } from '../../authority/records/index.js';
 
 export interface LeafFault {
   readonly leaf: LeafIndex;
@@ -49,13 +50,13 @@ export class DoubtChecks {
   /** Takes every record in the order of the log. @returns what is wrong with it, or null */
   inspect(leaf: LeafIndex, bytes: Uint8Array, record: CborMap): string | null {
     this.#found.inspect(leaf, record);
-    const [type, device, details] = [record.get('type'), record.get('device'), record.get('details')];
-    if ((type === 'registration' || type === 'deregistration') && typeof device === 'string') {
+    const { type, device, details } = commonOf(record);
+    if ((type === 'registration' || type === 'deregistration') && device !== undefined) {
       if (type === 'registration') this.#devices.add(device);
       else this.#devices.delete(device);
       this.#devicesDigest = null;
     }
-    if (type === 'units' && details instanceof Uint8Array) this.#units.set(hexOf(details), details);
+    if (type === 'units' && details !== undefined) this.#units.set(hexOf(details), details);
     if (type === 'doubtsEntered')
       this.#entered.push(...enteredIn(record).map((doubt) => [leaf, doubt] as const));
     return type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null;

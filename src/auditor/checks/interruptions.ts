@@ -5,8 +5,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborMap } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
-import { integerOf } from '../../verify/log/audit-records.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 interface Ordered {
   readonly of: unknown;
@@ -35,32 +34,34 @@ export class ServiceInLog {
 
   /** @returns null for a record that has to rest on an order of its own, or says nothing about this */
   follow(leaf: LeafIndex, type: string, record: CborMap): Judged | null {
-    if (type === 'registration') this.#subscribers.set(record.get('device'), record.get('subscriber'));
-    if (type === 'serviceResumed') this.#resumed = record.get('service');
+    if (type === 'registration')
+      this.#subscribers.set(commonOf(record).raw('device'), fieldsOf(type, record).raw('subscriber'));
+    if (type === 'serviceResumed') this.#resumed = fieldsOf(type, record).raw('service');
     if (type === 'serviceSuspended' || type === 'serviceTerminated') this.#order(leaf, record);
     if (type === 'interruption') return { fault: this.#change(record) };
     if (!following.has(type)) return null;
-    if (record.has('service')) return { fault: this.#judge(type, record) };
+    if (fieldsOf('stopOrder', record).has('service')) return { fault: this.#judge(type, record) };
     // A stop that is only dated back leaves the device as it stands.
-    if (!record.has('extends')) this.#stopped.delete(record.get('device'));
+    if (!fieldsOf('stopOrder', record).has('extends')) this.#stopped.delete(commonOf(record).raw('device'));
     return null;
   }
 
   #order(leaf: LeafIndex, record: CborMap): void {
-    const scope = record.get('scope');
+    const { scope, from, until, time } = fieldsOf('serviceSuspended', record);
     this.#ordered.set(leaf, {
-      of: scope !== undefined && isMap(scope) ? scope.get('of') : null,
-      name: scope !== undefined && isMap(scope) ? scope.get('name') : null,
-      from: integerOf(record.get('from')) ?? integerOf(record.get('time')) ?? 0n,
-      until: integerOf(record.get('until')),
+      of: scope?.of,
+      name: scope?.raw('name'),
+      from: from ?? time ?? 0n,
+      until: until ?? null,
       stands: 'planned',
     });
   }
 
   #change(record: CborMap): string | null {
-    const service = record.get('service');
-    const change = record.get('change') === 'began' ? 'began' : 'ended';
-    const time = integerOf(record.get('time')) ?? 0n;
+    const fields = fieldsOf('interruption', record);
+    const service = fields.raw('service');
+    const change = fields.change === 'began' ? 'began' : 'ended';
+    const time = fields.time ?? 0n;
     const ordered = this.#ordered.get(Number(service));
     if (ordered === undefined) return 'an interruption of the service that nobody ordered';
     const { stands, from, until } = ordered;
@@ -72,17 +73,17 @@ export class ServiceInLog {
       Number(service),
       change === 'began'
         ? { ...ordered, stands: 'inForce' }
-        : { ...ordered, stands: 'ended', endedBy: record.get('index') },
+        : { ...ordered, stands: 'ended', endedBy: commonOf(record).raw('index') },
     );
     return isDue ? null : `the interruption ${Number(service)} ${change} at another time than was ordered`;
   }
 
   #judge(type: string, record: CborMap): string | null {
-    const [service, device] = [record.get('service'), record.get('device')];
+    const [service, device] = [fieldsOf('stopOrder', record).raw('service'), commonOf(record).raw('device')];
     const ordered = this.#ordered.get(Number(service));
     const isRelease = type === 'stopRelease';
     const isDue = isRelease
-      ? ordered?.endedBy === record.get('index') && this.#stopped.has(device)
+      ? ordered?.endedBy === commonOf(record).raw('index') && this.#stopped.has(device)
       : ordered?.stands === 'inForce';
     if (isRelease) this.#stopped.delete(device);
     else this.#stopped.add(device);

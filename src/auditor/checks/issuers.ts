@@ -8,6 +8,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Certificate } from '../../base/x509.js';
 import { memberOf, type Membership } from '../../verify/members/membership.js';
+import { fieldsOf } from '../../authority/records/index.js';
 
 export class IssuersInLog {
   /** By node: the certificate that it got since it became a member. */
@@ -17,10 +18,12 @@ export class IssuersInLog {
 
   /** Records of other types are ignored. */
   inspect(type: string, record: CborMap): void {
-    const [renewed, certificate, spki] = ['renewed', 'certificate', 'spki'].map((field) => record.get(field));
-    if (type === 'issuerRenewed' && typeof renewed === 'string' && certificate instanceof Uint8Array)
-      this.#renewed.set(renewed, certificate);
-    if (type === 'keyCompromised' && spki instanceof Uint8Array) this.#compromised.add(keyDigest(spki));
+    if (type === 'issuerRenewed') {
+      const { renewed, certificate } = fieldsOf(type, record);
+      if (renewed !== undefined && certificate !== undefined) this.#renewed.set(renewed, certificate);
+    }
+    const spki = type === 'keyCompromised' ? fieldsOf(type, record).spki : undefined;
+    if (spki !== undefined) this.#compromised.add(keyDigest(spki));
   }
 
   /** @returns why this node could not sign a certificate like this now, or null */

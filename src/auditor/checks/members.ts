@@ -7,8 +7,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
+import type { CborMap } from '../../base/cbor.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
@@ -25,6 +24,7 @@ import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
 import { personNamed, unconfirmed, type People } from '../../verify/members/people.js';
 import type { MemberSignature } from '../../verify/members/recovery.js';
 import { signedOrderIn } from './orders.js';
+import { fieldsOf } from '../../authority/records/index.js';
 
 /** From trees of more than `above` leaves on. */
 interface Period {
@@ -95,7 +95,7 @@ export class MembersInLog {
       case 'membershipOrder':
         return this.#order(index, record);
       case 'membershipChanged':
-        return record.get('inForce') === true ? this.#change(index, record) : null;
+        return fieldsOf(type, record).inForce === true ? this.#change(index, record) : null;
       case 'person':
         return this.#person(record);
       case 'recovery':
@@ -114,21 +114,21 @@ export class MembersInLog {
       return 'an order about people was not signed by a person who could give it';
     const made = appointedBy(order, this.#people, by, this.#clusterId);
     if (!made.ok) return `an order about people is not valid: ${made.detail}`;
-    const name = record.get('name');
     // Whether the log says so rightly is checked in ./approvals.ts.
-    const isDoubtful = record.get('unconfirmed') === true && typeof name === 'string';
+    const fields = fieldsOf('person', record);
+    const { name } = fields;
+    const isDoubtful = fields.unconfirmed === true && name !== undefined;
     this.#people = isDoubtful ? unconfirmed(made.people, name) : made.people;
     return null;
   }
 
   #recovery(index: LeafIndex, record: CborMap): string | null {
     const order = signedOrderIn(record);
-    const allowed = record.get('allowed');
-    if (order === null || !Array.isArray(allowed)) return 'the recovery cannot be read';
-    const signatures = allowed.flatMap((item: CborValue): MemberSignature[] => {
-      const node = isMap(item) ? item.get('node') : undefined;
-      const signature = isMap(item) ? item.get('signature') : undefined;
-      return typeof node === 'string' && isBytes(signature) ? [{ node, signature }] : [];
+    const { allowed } = fieldsOf('recovery', record);
+    if (order === null || allowed === undefined) return 'the recovery cannot be read';
+    const signatures = allowed.flatMap((item): MemberSignature[] => {
+      const [node, signature] = [item?.node, item?.signature];
+      return node === undefined || signature === undefined ? [] : [{ node, signature }];
     });
     this.#orders.set(index, { order, allowed: signatures, people: this.#people });
     return null;
@@ -153,18 +153,13 @@ export class MembersInLog {
   }
 
   #change(index: LeafIndex, record: CborMap): string | null {
-    const leaf = record.get('order');
-    const recorded = typeof leaf === 'number' ? this.#orders.get(leaf) : undefined;
+    const { order: leaf, hash, version: stated } = fieldsOf('membershipChanged', record);
+    const recorded = leaf === undefined ? undefined : this.#orders.get(leaf);
     if (recorded === undefined) return 'members changed without an order before it';
     const made = this.#madeBy(recorded);
     if (!made.ok) return `members changed by an order that is not valid: ${made.detail}`;
-    const hash = record.get('hash');
     const { version } = made.membership;
-    if (
-      record.get('version') !== version ||
-      !isBytes(hash) ||
-      !equalBytes(hash, membershipHash(made.membership))
-    ) {
+    if (stated !== version || hash === undefined || !equalBytes(hash, membershipHash(made.membership))) {
       return `membership ${version} is not the one that the order makes`;
     }
     if (made.recovery === null && !this.#isAttested)
@@ -179,8 +174,8 @@ export class MembersInLog {
   }
 
   #attest(index: LeafIndex, record: CborMap): string | null {
-    const note = record.get('note');
-    if (!isBytes(note) || this.#isAttested) return 'a checkpoint attests no change of the members';
+    const { note } = fieldsOf('membershipAttested', record);
+    if (note === undefined || this.#isAttested) return 'a checkpoint attests no change of the members';
     const verdict = verifyCheckpoint(note, this.#policy, nodeVerifier);
     if (!verdict.ok) return `the change of the members is not attested: ${verdict.reasons.join(', ')}`;
     this.#isAttested = true;
@@ -188,5 +183,3 @@ export class MembersInLog {
     return null;
   }
 }
-
-const isBytes = (value: unknown): value is Uint8Array => value instanceof Uint8Array;

@@ -18,10 +18,9 @@ import {
 import { changePolicy, encodePolicy, policyOfGenesis, type PolicyChange } from '../../authority/policy.js';
 import { MAX_LIFE } from '../../authority/approval/signed-orders.js';
 import { OLDEST_VERSION } from '../../authority/state.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import { encode, type CborInput, type CborMap, type CborValue } from '../../base/cbor.js';
-import { isMap, parse } from '../../base/cbor-reader.js';
+import { encode, type CborInput, type CborMap } from '../../base/cbor.js';
+import { parse } from '../../base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
@@ -29,6 +28,7 @@ import { personNamed, type People, type Person } from '../../verify/members/peop
 import { ApprovalsInLog, faultOfSignatures, type Moment } from './approvals.js';
 import { isOfHold } from './recoveries.js';
 import { ServiceInLog } from './interruptions.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
 
@@ -71,13 +71,13 @@ export class OrdersInLog {
     if (type === 'orderLapsed') return this.#approvals.lapse(record, moment);
     if (type === 'orderProposed') return this.#proposal(leaf, record, moment);
     if (type === 'registration') return this.#registration({ leaf, type, record, moment });
-    if (type === 'credential' && record.has('extends')) return this.#sameKeyElsewhere(record);
+    if (type === 'credential' && fieldsOf(type, record).has('extends')) return this.#sameKeyElsewhere(record);
     if (type === 'credential') this.#lastKey = { leaf, record };
     return orderTypes.has(type) ? this.#judge(type, record, undefined, moment) : null;
   }
 
   #proposal(leaf: LeafIndex, record: CborMap, moment: Moment): string | null {
-    if (record.has('statementHash')) {
+    if (fieldsOf('orderProposed', record).has('statementHash')) {
       const fault = this.#registration({ leaf, type: 'orderProposed', record, moment });
       return fault ?? this.#approvals.propose(leaf, record, null);
     }
@@ -89,18 +89,19 @@ export class OrdersInLog {
   /** One order refuses a stolen key for every device that has it. Its first record holds the order, and these follow at once. */
   #sameKeyElsewhere(record: CborMap): string | null {
     const first = this.#lastKey;
+    const fields = fieldsOf('credential', record);
     const repeats = ['index', 'change', 'spki', 'reason'] as const;
     return first !== null &&
-      first.leaf === record.get('extends') &&
-      record.get('change') === 'compromised' &&
-      repeats.every((field) => isSame(record.get(field), first.record.get(field)))
+      first.leaf === fields.extends &&
+      fields.change === 'compromised' &&
+      repeats.every((field) => isSame(fields.raw(field), fieldsOf('credential', first.record).raw(field)))
       ? null
       : 'the credential of another device was refused without an order';
   }
 
   #registration(registration: Registration): string | null {
-    const hash = registration.record.get('statementHash');
-    if (!(hash instanceof Uint8Array) || hash.length !== 32) return 'the registration names no statement';
+    const hash = fieldsOf('registration', registration.record).statementHash;
+    if (hash?.length !== 32) return 'the registration names no statement';
     const name = hexOf(hash);
     if (this.#registrations.has(name)) return 'two registrations rest on one statement';
     this.#registrations.set(name, registration);
@@ -173,7 +174,7 @@ export class OrdersInLog {
   /** The record holds the whole policy, the order only the changes. */
   #followsPolicy(record: CborMap, change: PolicyChange): boolean {
     this.#policy = changePolicy(this.#policy, change);
-    return isSame(record.get('policy'), encodePolicy(this.#policy));
+    return isSame(fieldsOf('clusterPolicy', record).raw('policy'), encodePolicy(this.#policy));
   }
 
   /** An order takes effect once, and before it expires. */
@@ -181,7 +182,8 @@ export class OrdersInLog {
     if (!wasInTime(type, expires, record)) return `the ${type} rests on an order that had expired`;
     const digest = hexOf(sha256(statement));
     // A node had carried the order out before it was committed, and says so afterwards.
-    const isDatedBack = type === 'stopOrder' && record.has('extends') && record.has('happened');
+    const isDatedBack =
+      type === 'stopOrder' && fieldsOf(type, record).has('extends') && fieldsOf(type, record).has('happened');
     if (this.#spent.has(digest) && !isDatedBack)
       return `the ${type} rests on an order that was carried out before`;
     this.#spent.add(digest);
@@ -199,20 +201,20 @@ interface SignedStatement extends OrderStatement {
 function faultOfProposal(record: CborMap, said: SignedStatement | string): string | null {
   if (typeof said === 'string') return said;
   const { order, statement, signer, expires } = said;
-  const time = integerOf(record.get('time'));
-  if (!isSame(record.get('waiting'), sha256(statement)) || record.get('command') !== order.command)
+  const { time, waiting, command } = fieldsOf('orderProposed', record);
+  if (!isSame(waiting, sha256(statement)) || command !== order.command)
     return `the proposed order is not the one that ${signer.name} signed`;
-  return time !== null && time < expires ? null : `${signer.name} proposed an order that had expired`;
+  return time !== undefined && time < expires ? null : `${signer.name} proposed an order that had expired`;
 }
 
 /** Only a stop order may take effect before it is recorded: in other records the field `happened` has no meaning. */
 function wasInTime(type: string, expires: bigint, record: CborMap): boolean {
-  const time = integerOf(record.get('time'));
-  const happened = type === 'stopOrder' ? record.get('happened') : undefined;
-  if (time === null) return false;
-  if (happened === undefined) return time < expires;
-  const earliest = isMap(happened) ? integerOf(happened.get('earliest')) : null;
-  return earliest !== null && earliest < expires && time < expires + MAX_LIFE;
+  const { time } = commonOf(record);
+  const stop = type === 'stopOrder' ? fieldsOf(type, record) : null;
+  if (time === undefined) return false;
+  if (stop?.has('happened') !== true) return time < expires;
+  const earliest = stop.happened?.earliest;
+  return earliest !== undefined && earliest < expires && time < expires + MAX_LIFE;
 }
 
 /** Whoever was suspended by one signature where more are asked still votes. */
@@ -220,15 +222,10 @@ const maySign = ({ suspended, unconfirmed }: Person, type: string): boolean =>
   !suspended || (unconfirmed === true && type === 'orderVote');
 
 /** The signed order that a record carries, or null. @param statement if it is a detached body */
-export function signedOrderIn(
-  record: CborMap,
-  statement: CborValue | undefined = record.get('statement'),
-): SignedOrder | null {
-  const signature = record.get('signature');
-  const signer = record.get('signer');
-  const algorithm = record.get('algorithm');
-  if (!(statement instanceof Uint8Array) || !(signature instanceof Uint8Array)) return null;
-  if (typeof signer !== 'string' || typeof algorithm !== 'string') return null;
+export function signedOrderIn(record: CborMap, statement = commonOf(record).statement): SignedOrder | null {
+  const { signature, signer, algorithm } = commonOf(record);
+  if (statement === undefined || signature === undefined || signer === undefined || algorithm === undefined)
+    return null;
   return { statement, signature, signer, algorithm };
 }
 

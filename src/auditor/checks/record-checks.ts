@@ -12,7 +12,6 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { birthAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
 import {
-  integerOf,
   readCertificateRecord,
   readMeasurementRecord,
   type MeasurementRecord,
@@ -39,6 +38,7 @@ import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
 import { rememberingVerifier } from '../../base/known-signatures.js';
 import { bodyFields } from '../record-view.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 /** Totals for the report. */
 export interface RecordCounts {
@@ -148,8 +148,8 @@ export class RecordChecks {
     if (index === 0 && !equalBytes(leaf, this.#first))
       return 'the log does not begin with the trusted genesis';
     const map = recordOf(leaf);
-    const type = map?.get('type');
-    if (map === null || typeof type !== 'string') return 'it is not a record';
+    const { type } = commonOf(map);
+    if (map === null || type === undefined) return 'it is not a record';
     this.#byType.set(type, (this.#byType.get(type) ?? 0) + 1);
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
@@ -162,8 +162,8 @@ export class RecordChecks {
 
   /** An audit that has no outcome though its deadline has passed. */
   #overdue(map: CborMap): string | null {
-    const [index, time] = [map.get('index'), integerOf(map.get('time'))];
-    if (typeof index !== 'number' || time === null) return null;
+    const { index, time } = commonOf(map);
+    if (index === undefined || time === undefined) return null;
     if (index !== this.#entry.index) this.#settled = this.#entry.time;
     this.#entry = { index, time };
     for (const [key, { leaf, record, deadline }] of this.#open) {
@@ -226,21 +226,21 @@ export class RecordChecks {
   }
 
   #note(leaf: LeafIndex, type: string, map: CborMap): void {
-    const [time, node] = [integerOf(map.get('time')), map.get('node')];
-    if (time !== null && time > 0n) {
+    const { time, node = '' } = commonOf(map);
+    if (time !== undefined && time > 0n) {
       const to = taiNs(time);
       this.#period = { from: this.#period?.from ?? to, to };
     }
-    if (alarming.has(type)) this.#alarm({ leaf, type, node: typeof node === 'string' ? node : '' });
+    if (alarming.has(type)) this.#alarm({ leaf, type, node });
   }
 
   /** Nothing but names and contacts may be missing for that reason. */
   #followErasures(type: string, map: CborMap): void {
-    const [details, erased] = [map.get('details'), map.get('bodies')];
-    if (type === 'subscriber' && details instanceof Uint8Array) this.#erasable.add(hexOf(details));
-    if (type !== 'subscriberErased' || !Array.isArray(erased)) return;
-    for (const hash of erased)
-      if (hash instanceof Uint8Array && this.#erasable.delete(hexOf(hash))) this.#bodies.delete(hexOf(hash));
+    const details = type === 'subscriber' ? fieldsOf(type, map).details : undefined;
+    if (details !== undefined) this.#erasable.add(hexOf(details));
+    if (type !== 'subscriberErased') return;
+    for (const hash of fieldsOf(type, map).bodies ?? [])
+      if (hash !== undefined && this.#erasable.delete(hexOf(hash))) this.#bodies.delete(hexOf(hash));
   }
 
   #noteBody(index: LeafIndex, hash: CborValue | undefined): void {
@@ -303,9 +303,8 @@ export class RecordChecks {
   }
 
   #voided(map: CborMap): string | null {
-    const device = map.get('device');
-    const sequence = map.get('sequence');
-    if (typeof device !== 'string' || typeof sequence !== 'number') return 'the voiding cannot be read';
+    const { device, sequence } = fieldsOf('voided', map);
+    if (device === undefined || sequence === undefined) return 'the voiding cannot be read';
     const found = this.#open.delete(keyOf(device, sequence));
     return found || !this.#isWhole
       ? null
@@ -315,9 +314,9 @@ export class RecordChecks {
 
 /** Until when a measurement must have an outcome; null if its record does not say that. */
 function deadlineIn(measurement: CborMap): bigint | null {
-  const [time, policy] = [integerOf(measurement.get('time')), measurement.get('policy')];
-  const voidAfter = policy !== undefined && isMap(policy) ? integerOf(policy.get('voidAfter')) : null;
-  return time === null || voidAfter === null ? null : time + voidAfter;
+  const { time, policy } = fieldsOf('measurement', measurement);
+  const voidAfter = policy?.voidAfter;
+  return time === undefined || voidAfter === undefined ? null : time + voidAfter;
 }
 
 /** How a certificate differs from the measurement that it is about, or null. */

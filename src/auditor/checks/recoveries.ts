@@ -7,12 +7,12 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { firstAuditAt, nextAudit } from '../../authority/recovery/numbers.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import type { Genesis } from '../../verify/genesis.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 /** Whether this record is the stop that stands for a hold, or its end. Nobody signs those. */
 export const isOfHold = (type: string, record: CborMap): boolean =>
-  (type === 'stopOrder' || type === 'stopRelease') && record.has('recovery');
+  (type === 'stopOrder' || type === 'stopRelease') && fieldsOf(type, record).has('recovery');
 
 type Field = CborValue | undefined;
 
@@ -48,10 +48,10 @@ export class RecoveriesInLog {
   }
 
   #follow(leaf: LeafIndex, type: string, record: CborMap): string | null {
-    const device = record.get('device');
+    const device = commonOf(record).raw('device');
     switch (type) {
       case 'versionRaised':
-        this.#version = Number(record.get('version'));
+        this.#version = Number(fieldsOf(type, record).raw('version'));
         return null;
       case 'registration':
         this.#devices.add(device);
@@ -79,8 +79,8 @@ export class RecoveriesInLog {
   }
 
   #recovery(leaf: LeafIndex, record: CborMap): string | null {
-    const [at, firstAudit] = [integerOf(record.get('at')), record.get('firstAudit')];
-    if (at === null || typeof firstAudit !== 'number')
+    const { at, firstAudit } = fieldsOf('recovery', record);
+    if (at === undefined || firstAudit === undefined)
       return 'the recovery does not say how audits are numbered after it';
     const before = this.#recoveries.at(-1)?.firstAudit ?? 0;
     this.#recoveries.push({ leaf, firstAudit });
@@ -93,34 +93,36 @@ export class RecoveriesInLog {
 
   #hold(devices: Iterable<Field>, record: CborMap): void {
     for (const device of devices) this.#held.add(device);
-    this.#holding = record.get('index');
+    this.#holding = commonOf(record).raw('index');
   }
 
   /** Asked at the first record after the entry that held devices. */
   #faultOfHolding(record: CborMap): string | null {
-    if (this.#holding === undefined || record.get('index') === this.#holding) return null;
+    if (this.#holding === undefined || commonOf(record).raw('index') === this.#holding) return null;
     this.#holding = undefined;
     const isComplete = [...this.#held].every((device) => this.#stops.has(device));
     return isComplete ? null : 'the recovery before this record did not stop every device';
   }
 
   #holdRelease(record: CborMap): string | null {
-    const devices = record.get('devices');
-    if (!Array.isArray(devices)) return 'the release of a hold names no devices';
+    const devices = fieldsOf('holdRelease', record).devices;
+    if (devices === undefined) return 'the release of a hold names no devices';
     const named = new Set<Field>(devices);
     for (const device of named) this.#held.delete(device);
     this.#isUnconfirmed = false;
-    this.#released = { entry: record.get('index'), devices: named };
+    this.#released = { entry: commonOf(record).raw('index'), devices: named };
     return null;
   }
 
   #stop(device: Field, record: CborMap): string | null {
     // A stop that is only dated back leaves the device as it stands.
-    if (record.has('extends')) return null;
-    const isHold = record.has('recovery');
+    if (fieldsOf('stopOrder', record).has('extends')) return null;
+    const isHold = fieldsOf('stopOrder', record).has('recovery');
     this.#stops.set(device, isHold);
     const newest = this.#recoveries.at(-1);
-    const isDue = newest?.leaf === record.get('recovery') && this.#holding === record.get('index');
+    const isDue =
+      newest?.leaf === fieldsOf('stopOrder', record).raw('recovery') &&
+      this.#holding === commonOf(record).raw('index');
     return !isHold || isDue ? null : 'a device was held without a recovery';
   }
 
@@ -128,9 +130,9 @@ export class RecoveriesInLog {
     const wasHold = this.#stops.get(device) === true;
     this.#stops.delete(device);
     if (this.#held.has(device)) return 'a device was released while it was held after a recovery';
-    if (!record.has('recovery')) return null;
+    if (!fieldsOf('stopRelease', record).has('recovery')) return null;
     const order = this.#released;
-    return wasHold && order?.entry === record.get('index') && order?.devices.has(device) === true
+    return wasHold && order?.entry === commonOf(record).raw('index') && order?.devices.has(device) === true
       ? null
       : 'a stop was ended as a hold, but it was none, or no order released the device';
   }

@@ -5,6 +5,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborMap } from '../../base/cbor.js';
+import { fieldsOf } from '../../authority/records/index.js';
 
 export class RegisterInLog {
   /** Number of the newest entry. */
@@ -16,10 +17,10 @@ export class RegisterInLog {
   inspect(leaf: LeafIndex, type: string, record: CborMap): string | null {
     switch (type) {
       case 'incident':
-        return this.#opened(leaf, record.get('entry'), 1);
+        return this.#opened(leaf, fieldsOf(type, record).raw('entry'), 1);
       case 'entryOpened': {
-        const entries = record.get('entries');
-        return this.#opened(leaf, record.get('first'), Array.isArray(entries) ? entries.length : 0);
+        const fields = fieldsOf(type, record);
+        return this.#opened(leaf, fields.raw('first'), fields.entries?.length ?? 0);
       }
       case 'entryChanged':
       case 'entryClosed':
@@ -39,14 +40,12 @@ export class RegisterInLog {
   }
 
   #step(leaf: LeafIndex, record: CborMap, isLast: boolean): string | null {
-    const entry = record.get('entry');
-    if (typeof entry !== 'number') return 'a step names no entry of the register';
+    const { entry, after } = fieldsOf(isLast ? 'entryClosed' : 'entryChanged', record);
+    if (entry === undefined) return 'a step names no entry of the register';
     const before = this.#open.get(entry);
     if (before === undefined) return `entry ${entry} of the register was not open`;
     if (isLast) this.#open.delete(entry);
     else this.#open.set(entry, leaf);
-    return record.get('after') === before
-      ? null
-      : `a step of entry ${entry} does not go on from the last one`;
+    return after === before ? null : `a step of entry ${entry} does not go on from the last one`;
   }
 }

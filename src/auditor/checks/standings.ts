@@ -7,6 +7,7 @@ import { readStanding, type RecordedStanding } from '../../verify/log/audit-reco
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Genesis } from '../../verify/genesis.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 const born: RecordedStanding = { lastFailure: 0, restrictions: 0, units: null };
 const restrictions: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
@@ -22,30 +23,30 @@ export class StandingsInLog {
 
   /** Only in a log without missing leaves. @returns what is wrong with this record, or null */
   inspect(type: string, record: CborMap): string | null {
-    const version = record.get('version');
-    if (type === 'versionRaised' && typeof version === 'number') this.#version = version;
-    const device = record.get('device');
-    if (this.#version < 6 || typeof device !== 'string') return null;
+    if (type === 'versionRaised') this.#version = fieldsOf(type, record).version ?? this.#version;
+    const { device } = commonOf(record);
+    if (this.#version < 6 || device === undefined) return null;
     const standing = this.#standings.get(device) ?? born;
     if (type === 'measurement') return this.#measured(device, standing, record);
     if (type === 'units') {
-      const units = record.get('details');
-      this.#standings.set(device, { ...standing, units: units instanceof Uint8Array ? units : null });
+      this.#standings.set(device, { ...standing, units: fieldsOf(type, record).details ?? null });
     }
-    if (!restrictions.has(type) && !(type === 'credential' && restrictingChanges.has(record.get('change'))))
+    if (
+      !restrictions.has(type) &&
+      !(type === 'credential' && restrictingChanges.has(fieldsOf(type, record).change))
+    )
       return null;
     const next = standing.restrictions + 1;
     this.#standings.set(device, { ...standing, restrictions: next });
-    return record.get('restriction') === next
+    return fieldsOf('stopOrder', record).restriction === next
       ? null
       : `the ${type} is restriction ${next} of ${device}, and says otherwise`;
   }
 
   #measured(device: string, standing: RecordedStanding, record: CborMap): string | null {
     const said = readStanding(record);
-    const judgement = record.get('judgement');
-    const sequence = record.get('sequence');
-    if (judgement instanceof Map && judgement.get('verdict') === 'fail' && typeof sequence === 'number')
+    const { judgement, sequence } = fieldsOf('measurement', record);
+    if (judgement?.verdict === 'fail' && sequence !== undefined)
       this.#standings.set(device, { ...standing, lastFailure: sequence });
     return said !== null && isSame(said, standing)
       ? null

@@ -6,7 +6,6 @@
 
 import { NS_PER_S, type TaiInterval } from '../../time/types.js';
 import {
-  integerOf,
   readCertificateRecord,
   readMeasurementRecord,
   recordOf,
@@ -33,6 +32,7 @@ import {
   type LogSource,
   type Placed,
 } from './receipt.js';
+import { commonOf } from '../../authority/records/index.js';
 
 export type BracketSource = LogSource & Pick<LogReader, 'body'>;
 
@@ -156,7 +156,7 @@ class Around {
     const end = this.moment.latest + CERTIFIED_WITHIN;
     for await (const { index, leaf } of reader.leaves(start, size)) {
       if (this.#read(index, leaf) && this.#after !== null) return;
-      if (this.#newest >= lastSequence && (integerOf(recordOf(leaf)?.get('time')) ?? 0n) > end) return;
+      if (this.#newest >= lastSequence && (commonOf(recordOf(leaf)).time ?? 0n) > end) return;
     }
   }
 

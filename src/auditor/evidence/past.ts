@@ -14,10 +14,11 @@ import {
 import type { Period } from '../../history/stretch.js';
 import { isAbout, subjectOf, type RecordFilter } from '../../history/subject.js';
 import type { LogReader } from '../../operator/log-reader.js';
-import { integerOf, recordOf } from '../../verify/log/audit-records.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { firstAt, type LogSource } from './receipt.js';
+import { commonOf } from '../../authority/records/index.js';
 
 /** A log that may have a history. */
 type Log = Pick<LogSource, 'size' | 'leaves'> & Partial<Pick<LogReader, 'audits' | 'find'>>;
@@ -69,8 +70,8 @@ async function readAudits(
   )) {
     const record = recordOf(leaf);
     if (record === null) continue;
-    if (waiting.size === 0 && (integerOf(record.get('time')) ?? 0n) > period.to + DATING_TOLERANCE) break;
-    if (record.get('device') !== device) continue;
+    if (waiting.size === 0 && (commonOf(record).time ?? 0n) > period.to + DATING_TOLERANCE) break;
+    if (commonOf(record).device !== device) continue;
     const fact = factIn(index, record);
     if (fact === null) continue;
     facts.push(fact);

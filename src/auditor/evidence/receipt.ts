@@ -4,7 +4,6 @@
  */
 
 import {
-  integerOf,
   readCertificateRecord,
   readMeasurementRecord,
   recordOf,
@@ -20,6 +19,7 @@ import { checkpointIn, provenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../../operator/log-reader.js';
 import type { OwnLog } from '../../operator/own-log.js';
 import { viewRecord } from '../record-view.js';
+import { commonOf } from '../../authority/records/index.js';
 
 /** The audit log of a running node, or of a data directory. */
 export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;
@@ -126,8 +126,7 @@ export async function firstAt(
 
 /** Cluster time of a record; 0 if it has none. */
 export async function timeAt(reader: Pick<LogSource, 'leaves'>, index: number): Promise<bigint> {
-  for await (const { leaf } of reader.leaves(index, index + 1))
-    return integerOf(recordOf(leaf)?.get('time')) ?? 0n;
+  for await (const { leaf } of reader.leaves(index, index + 1)) return commonOf(recordOf(leaf)).time ?? 0n;
   return 0n;
 }
 

@@ -16,7 +16,6 @@ import type { DetachedBody } from '../../audit/types.js';
 import { TreeEdge } from '../../audit/tree.js';
 import { asked, StoreError } from '../../store/index.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { decode } from '../../base/cbor.js';
 import { isMap } from '../../base/cbor-reader.js';
@@ -33,6 +32,7 @@ import { verifyLedger, type LedgerReport } from '../checks/ledger-verification.j
 import type { TellProgress } from '../progress.js';
 import { RecordChecks } from '../checks/record-checks.js';
 import { replayLog, type Replayed } from '../checks/replay.js';
+import { commonOf } from '../../authority/records/index.js';
 
 export interface DirectoryAuditOptions {
   readonly path: string;
@@ -47,7 +47,7 @@ const UNPUBLISHED_FOR = 600n * NS_PER_S;
 
 function timeIn(leaf: Uint8Array): bigint | null {
   const record = decode(leaf);
-  return isMap(record) ? integerOf(record.get('time')) : null;
+  return isMap(record) ? (commonOf(record).time ?? null) : null;
 }
 
 export class DirectoryAudit {

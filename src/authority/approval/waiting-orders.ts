@@ -26,7 +26,7 @@ import {
   type OrderStatement,
   type Submitted,
 } from '../orders/index.js';
-import type { Given, Vote } from '../orders/kind.js';
+import type { Vote, GivenFor } from '../orders/kind.js';
 import { decodeDetails } from '../subscribers/details.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { MAX_WAITING, MAX_WAITING_EACH, type State, type WaitingOrder } from '../state.js';
@@ -102,7 +102,12 @@ function noRoomFor(body: Uint8Array, by: string, waiting: readonly WaitingOrder[
 }
 
 /** See `Given.vote`. */
-export function voteOn(turn: Turn, digest: Uint8Array, vote: Vote, { by, record }: Given): CommandOutcome {
+export function voteOn(
+  turn: Turn,
+  digest: Uint8Array,
+  vote: Vote,
+  { by, record }: GivenFor<'orderVote'>,
+): CommandOutcome {
   const { state } = turn;
   const key = hexOf(digest);
   const waiting = state.people.waiting.get(key);

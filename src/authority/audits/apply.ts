@@ -7,7 +7,7 @@
 
 import { taiNs, type ClockState } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { encode, type CborObject } from '../../base/cbor.js';
+import { encode } from '../../base/cbor.js';
 import { isDatedAhead } from '../../verify/certificate/dating.js';
 import { isMeasurementSigned } from '../../verify/device-statements.js';
 import type { Member } from '../../verify/members/membership.js';
@@ -40,6 +40,7 @@ import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
 import type { Turn } from '../apply-context.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
 import { interruptionAt } from '../subscribers/interruption-state.js';
+import type { RecordFields } from '../records.js';
 
 type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
 
@@ -186,7 +187,9 @@ function barOf({ device }: DeviceState): InconclusiveReason | null {
   return device.credentials.every(({ suspended }) => suspended) ? 'CREDENTIAL_SUSPENDED' : null;
 }
 
-export const judgementBody = (judgement: Judgement): CborObject => ({ ...judgement });
+export const judgementBody = (judgement: Judgement): RecordFields<'measurement'>['judgement'] => ({
+  ...judgement,
+});
 
 export function auditOfRequest(
   state: State,

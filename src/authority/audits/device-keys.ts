@@ -5,7 +5,7 @@ import { compareKeys } from '../../base/cbor.js';
 import { voidForKey } from './apply.js';
 import { changeDevice } from './sessions.js';
 import type { Credential } from '../model.js';
-import type { Given } from '../orders/kind.js';
+import type { GivenFor } from '../orders/kind.js';
 import { tell } from '../subscribers/outbox.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { restricted, restrictionFields } from './standing.js';
@@ -16,7 +16,7 @@ export function judgeCredential(
   turn: Turn,
   { device, spki }: { readonly device: string; readonly spki: Uint8Array },
   verdict: 'suspended' | 'restored' | 'compromised',
-  record: Given['record'],
+  record: GivenFor<'credential'>['record'],
 ): CommandOutcome {
   const { state } = turn;
   const entry = state.devices.get(device);

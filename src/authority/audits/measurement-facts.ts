@@ -1,13 +1,16 @@
 /** The facts of a measurement as commands, records and snapshots hold them. */
 
 import { clockStates, leapStates, peerVerdicts, referenceAnomalies } from '../../time/types.js';
-import { CborError, type CborObject, type CborValue } from '../../base/cbor.js';
+import { CborError, type CborValue } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import type { AuditSample, MeasurementFacts } from '../model.js';
 import { MAX_CLIENT_STATEMENT, MAX_SAMPLES } from '../commands/node-commands.js';
 import { asInstant, isInstant, MAX_LENGTH, readDevice, readLength, readOffset } from '../commands/values.js';
+import type { RecordFields } from '../records.js';
 
-export function factsBody(facts: MeasurementFacts): CborObject {
+export function factsBody(
+  facts: MeasurementFacts,
+): Pick<RecordFields<'measurement'>, keyof MeasurementFacts> {
   return { ...facts, samples: facts.samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]) };
 }
 

@@ -13,7 +13,10 @@ const born: Standing = { lastFailure: 0, restrictions: 0, units: null };
 export const standingOf = ({ standing }: Device): Standing => standing ?? born;
 
 /** In a measurement record. `restrictions` is always there and tells it from those of earlier versions. */
-export function standingFields({ version }: State, device: Device): RecordFields {
+export function standingFields(
+  { version }: State,
+  device: Device,
+): Pick<RecordFields<'measurement'>, 'restrictions' | 'lastFailure' | 'units'> {
   if (version < 6) return {};
   const { restrictions, lastFailure, units } = standingOf(device);
   return {
@@ -24,7 +27,10 @@ export function standingFields({ version }: State, device: Device): RecordFields
 }
 
 /** In the record of a restriction: which one of the device it is, from 1. */
-export const restrictionFields = ({ version }: State, device: Device): RecordFields =>
+export const restrictionFields = (
+  { version }: State,
+  device: Device,
+): Pick<RecordFields<'stopOrder'>, 'restriction'> =>
   version < 6 ? {} : { restriction: standingOf(device).restrictions + 1 };
 
 /** What the device becomes when a restriction has been recorded. */

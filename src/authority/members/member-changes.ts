@@ -4,7 +4,6 @@
  * attests the change.
  */
 
-import type { CborObject } from '../../base/cbor.js';
 import {
   holdsOnly,
   possibleMeasurers,
@@ -73,12 +72,19 @@ export function applyConfiguration(
   turn.events.push({ kind: 'membershipChanged' });
 }
 
-const nodeBody = ({ id, incarnation }: Configuration['voters'][number]): CborObject => ({
+const nodeBody = ({
+  id,
+  incarnation,
+}: Configuration['voters'][number]): RecordFields<'membershipAnomaly'>['voters'][number] => ({
   node: id,
   incarnation,
 });
 
-function bringIntoForce(turn: Turn, pending: PendingMembership, facts: RecordFields): void {
+function bringIntoForce(
+  turn: Turn,
+  pending: PendingMembership,
+  facts: RecordFields<'membershipAnomaly'>,
+): void {
   const { order, leaf, target, people, allowed } = pending;
   const { members } = turn.state;
   const before = currentMembership(members);

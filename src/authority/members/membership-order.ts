@@ -17,7 +17,7 @@ import {
 } from '../../verify/members/membership.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
 import { currentMembership, issuerWith, targetMembership, type MembersState } from './members.js';
-import type { Given } from '../orders/kind.js';
+import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import type { Turn } from '../apply-context.js';
 
@@ -30,7 +30,7 @@ export const keysOfMember = ({ issuingKey, logKey, tlsKey }: Member): readonly U
 export function orderMembership(
   turn: Turn,
   order: MembershipOrder,
-  { signed, record, proposal }: Given,
+  { signed, record, proposal }: GivenFor<'membershipOrder'>,
 ): CommandOutcome {
   const { members } = turn.state;
   if (order.command === 'removeNode' && isPendingAddition(members, order.node)) {
@@ -137,7 +137,7 @@ function isPendingPromotion(members: MembersState, node: string): boolean {
 function withdraw(
   turn: Turn,
   order: Extract<MembershipOrder, { command: 'removeNode' }>,
-  record: Given['record'],
+  record: GivenFor<'membershipOrder'>['record'],
 ): CommandOutcome {
   const { members } = turn.state;
   const leaf = record({ withdraws: members.pending?.leaf });

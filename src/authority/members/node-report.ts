@@ -140,11 +140,14 @@ function withinLimits(value: unknown): Plain {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withinLimits(item)]));
 }
 
-export function nodeReportBody({ safeguards, ...report }: NodeReport): RecordFields {
-  const body = withinLimits(report) as RecordFields;
+/** Clipping changes lengths only, so the type stays the same. */
+const limited = <T>(value: T): T => withinLimits(value) as T;
+
+export function nodeReportBody({ safeguards, ...report }: NodeReport): RecordFields<'nodeReport'> {
+  const body = limited(report);
   if (safeguards === undefined) return body;
   const policyUrl = safeguards.policyUrl?.slice(0, MAX_URL);
-  return { ...body, safeguards: { ...(withinLimits(safeguards) as RecordFields), policyUrl } };
+  return { ...body, safeguards: { ...limited(safeguards), policyUrl } };
 }
 
 const text = (reader: CborReader, key: string): string => reader.text(key, { max: MAX_TEXT });

@@ -16,7 +16,7 @@ import {
 } from '../../verify/members/people.js';
 import type { PersonOrder } from '../../verify/members/person-orders.js';
 import { isUnconfirmed } from '../approval/approvals.js';
-import type { Given } from '../orders/kind.js';
+import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { isSpent } from './revoked-keys.js';
 import type { State, WaitingOrder } from '../state.js';
@@ -45,7 +45,7 @@ export const bornPeople = (genesis: Genesis): PeopleState => ({
   waiting: new Map(),
 });
 
-export function orderPeople(turn: Turn, order: PersonOrder, given: Given): CommandOutcome {
+export function orderPeople(turn: Turn, order: PersonOrder, given: GivenFor<'person'>): CommandOutcome {
   const { by, signed, record, proposal } = given;
   const { people, policy } = turn.state;
   const changed = changePeople(people.known, order, by);

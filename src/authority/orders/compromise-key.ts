@@ -1,5 +1,4 @@
 import { equalBytes } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
 import { asText } from '../../base/cbor-reader.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
@@ -23,11 +22,17 @@ import { isSpent, keyDigest, MAX_SPENT_KEYS, spendKey } from '../members/revoked
 import type { State } from '../state.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
+import type { RecordFields } from '../records.js';
 
 /** So many ids fit into a statement. Further devices are added by `enterDoubts`. */
 export const MAX_UNIT_DEVICES = 256;
 
-const usesBody = ({ units, node, retired, partial }: KeyUses): CborObject => ({
+const usesBody = ({
+  units,
+  node,
+  retired,
+  partial,
+}: KeyUses): NonNullable<RecordFields<'keyCompromised'>['uses']> => ({
   units,
   node: node ?? undefined,
   retired: retired ?? undefined,

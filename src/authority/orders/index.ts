@@ -5,7 +5,7 @@
  */
 
 import type { LeafIndex } from '../../audit/types.js';
-import { CborError } from '../../base/cbor.js';
+import { CborError, type CborObject } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { Role } from '../../verify/identity.js';
@@ -14,7 +14,7 @@ import type { People, Person } from '../../verify/members/people.js';
 import { personOrders, type PersonOrder } from '../../verify/members/person-orders.js';
 import { ALONE, type Question } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
-import type { RecordFields, RecordType } from '../records.js';
+import type { RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
 import { refusalOfKey } from '../members/revoked-keys.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../state.js';
@@ -271,14 +271,18 @@ export function obey<N extends OrderName>(turn: Turn, order: Order<N>, submitted
 export function givenBy<N extends OrderName>(turn: Turn, order: Order<N>, submitted: Submitted): Given {
   const { signed, nonce, proposal } = submitted;
   const { type, fields } = recordOf(order, nonce);
-  return { ...submitted, record: (more) => turn.record(type, { ...fields, ...signed, proposal, ...more }) };
+  // `orderKind` has checked these fields against the declaration of the record.
+  return {
+    ...submitted,
+    record: (more) => turn.record(type, { ...fields, ...signed, proposal, ...more } as never),
+  };
 }
 
 /** What the record of an order repeats of it. @param nonce of its statement */
 export function recordOf<N extends OrderName>(
   order: Order<N>,
   nonce: Uint8Array,
-): { readonly type: RecordType; readonly fields: RecordFields } {
+): { readonly type: RecordType; readonly fields: CborObject } {
   const { record, repeats } = byName[order.command];
   return { type: record, fields: repeats(order, nonce) };
 }

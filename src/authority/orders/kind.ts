@@ -9,6 +9,8 @@ import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
 import type { Turn } from '../apply-context.js';
+import type { Exact } from '../records/fields.js';
+import type { CborObject } from '../../base/cbor.js';
 
 /**
  * What restricts takes effect at once, with one signature. What permits something or changes rules, and the routine of operators, need
@@ -19,7 +21,7 @@ export type ApprovalClass = 'atOnce' | keyof Approvals;
 export type Vote = 'approved' | 'rejected' | 'withdrawn';
 
 /** An order as it reaches its effect: its signature, role and time have been checked. */
-export interface Given {
+export interface Given<More = object> {
   readonly by: Person;
   readonly signed: SignedOrder;
   readonly nonce: Uint8Array;
@@ -31,15 +33,27 @@ export interface Given {
    * Appends the order's record: what the record repeats of the order, the signature, and these fields.
    * @throws RecordTooLong before anything has changed, if called before the state is
    */
-  readonly record: (more?: RecordFields) => LeafIndex;
+  readonly record: (more?: More) => LeafIndex;
   /**
    * Counts a vote on a waiting order, and carries that order out once it has its signatures.
    * @param waiting SHA-256 of its statement
    */
-  readonly vote: (waiting: Uint8Array, vote: Vote, given: Given) => CommandOutcome;
+  readonly vote: (waiting: Uint8Array, vote: Vote, given: GivenFor<'orderVote'>) => CommandOutcome;
 }
 
-interface Rules<N extends string, V> {
+/** For an effect that several orders share. */
+export type GivenFor<T extends RecordType> = Given<Partial<RecordFields<T>>>;
+
+/** The fields of the record that neither repeat the order nor come from its signature. */
+type Remaining<T extends RecordType, Repeated> = Omit<RecordFields<T>, keyof Repeated | keyof SignedOrder>;
+
+/** The effect must hand in each required field that remains. */
+type GivenWith<T extends RecordType, Repeated> =
+  Partial<Remaining<T, Repeated>> extends Remaining<T, Repeated>
+    ? GivenFor<T>
+    : Omit<Given, 'record'> & { readonly record: (more: Remaining<T, Repeated>) => LeafIndex };
+
+interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = Given> {
   /** The state machine version that first knew the order, if there was one without it. */
   readonly since?: number;
   /** The state machine version that these values need, if a later one than the order itself. */
@@ -57,9 +71,9 @@ interface Rules<N extends string, V> {
   readonly ends?: (order: V) => Readonly<Record<string, string | Uint8Array>>;
   /** Public keys that the order brings in. None of them may have been lost or given up before. */
   readonly brings?: (order: V, body: Uint8Array) => readonly Uint8Array[];
-  readonly record: RecordType;
+  readonly record: T;
   /** The fields of the record that repeat the order. Auditors compare them with what was signed. */
-  readonly repeats: (order: { readonly command: N } & V, nonce: Uint8Array) => RecordFields;
+  readonly repeats: (order: { readonly command: N } & V, nonce: Uint8Array) => Repeated;
   /** Its statement names a client, and is therefore kept beside the log. */
   readonly namesClient?: true;
   /** The detached body that the order names: SHA-256(salt ‖ body), or null. */
@@ -67,12 +81,24 @@ interface Rules<N extends string, V> {
   /** Salted hashes of the documents that it names: files beside the log. A node proposes it once a majority has them on disk. */
   readonly documents?: (order: V) => readonly Uint8Array[];
   /** Makes every check, then appends the record, then changes the state. ./dry-run.ts relies on this sequence. */
-  readonly obey: (turn: Turn, order: { readonly command: N } & V, given: Given) => CommandOutcome;
+  readonly obey: (turn: Turn, order: { readonly command: N } & V, given: G) => CommandOutcome;
 }
 
 export interface OrderKind<N extends string, V> extends OrderFormat<N, V>, Rules<N, V> {}
 
-export const orderKind = <N extends string, V>(
+/** Checks `repeats` and `obey` against the declaration of the record. The result drops those types, so that one table holds all orders. */
+export const orderKind = <
+  N extends string,
+  V,
+  T extends RecordType,
+  Repeated extends Partial<RecordFields<T>>,
+>(
   format: OrderFormat<N, V>,
-  rules: Rules<N, V>,
-): OrderKind<N, V> => ({ ...format, ...rules });
+  rules: Rules<
+    N,
+    V,
+    T,
+    Repeated & NoInfer<Exact<Repeated, RecordFields<T>>>,
+    NoInfer<GivenWith<T, Repeated>>
+  >,
+): OrderKind<N, V> => ({ ...format, ...(rules as unknown as Rules<N, V>) });

@@ -5,9 +5,13 @@ import { tellOfEntry } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
 import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../entries/register.js';
 import { orderKind } from './kind.js';
+import type { RecordFields } from '../records.js';
 
 /** What is imported together stands in one order: all of it, or nothing. */
 export const MAX_OPENED = 100;
+
+const entriesBody = (entries: readonly NewEntry[]): RecordFields<'entryOpened'>['entries'] =>
+  entries.map(({ kind, fields }) => ({ kind, ...writeFields(fields) }));
 
 const newEntries: Field<readonly NewEntry[]> = {
   read: (reader, key) =>
@@ -16,7 +20,7 @@ const newEntries: Field<readonly NewEntry[]> = {
       (entry) => ({ kind: entry.oneOf('kind', entryKindNames), fields: readFields(entry) }),
       MAX_OPENED,
     ),
-  write: (entries) => entries.map(({ kind, fields }) => ({ kind, ...writeFields(fields) })),
+  write: entriesBody,
 };
 
 /** Opens entries of the register. They get the next numbers, beginning with `first` of the record. */
@@ -28,7 +32,7 @@ export const openEntry = orderKind(orderFormat('openEntry', { entries: newEntrie
   approvalOf: ({ entries }) =>
     strictest(entries.map(({ kind }) => entryKinds[kind].stages[firstStage(kind)] ?? 'routine')),
   record: 'entryOpened',
-  repeats: ({ entries }) => ({ entries: newEntries.write(entries) }),
+  repeats: ({ entries }) => ({ entries: entriesBody(entries) }),
   documents: ({ entries }) => entries.flatMap(({ fields }) => documentsOf(fields)),
   obey: (turn, { entries }, { record }) => {
     if (entries.length === 0) return refuse('ENTRY_NOT_ALLOWED', 'the order names no entry');

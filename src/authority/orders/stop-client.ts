@@ -12,7 +12,7 @@ import { restricted, restrictionFields } from '../audits/standing.js';
 import type { DeviceState } from '../state.js';
 import type { Turn } from '../apply-context.js';
 import { device } from './fields.js';
-import { orderKind, type Given } from './kind.js';
+import { orderKind, type GivenFor } from './kind.js';
 
 /**
  * Stops a device. This also affects audits that are under way: nothing that was measured before the stop is certified after it.
@@ -56,12 +56,17 @@ export const isDated = (happened: Happened | undefined): happened is Happened =>
  * on it; what stands against the device stays as it is.
  * @param known leaf of that record
  */
-export function dateBackStop(turn: Turn, id: string, given: Given, known: LeafIndex): void {
+export function dateBackStop(turn: Turn, id: string, given: GivenFor<'stopOrder'>, known: LeafIndex): void {
   const entry = turn.state.devices.get(id);
   if (entry !== undefined) recordStop(turn, entry, given, known);
 }
 
-function recordStop(turn: Turn, entry: DeviceState, { record }: Given, known?: LeafIndex): LeafIndex {
+function recordStop(
+  turn: Turn,
+  entry: DeviceState,
+  { record }: GivenFor<'stopOrder'>,
+  known?: LeafIndex,
+): LeafIndex {
   const leaf = record({ extends: known, ...restrictionFields(turn.state, entry.device), ...turn.delay });
   entry.device = restricted(turn.state, entry.device);
   if (isDated(turn.happened)) {

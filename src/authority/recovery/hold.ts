@@ -9,12 +9,12 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Stop } from '../model.js';
-import type { RecordFields } from '../records.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';
 import { restricted, restrictionFields } from '../audits/standing.js';
 import type { DeviceState } from '../state.js';
 import type { Turn } from '../apply-context.js';
 import type { Recovery } from './history.js';
+import type { DelayFields } from '../records/declaration.js';
 
 /** The reason of the stop that stands for a hold. It is on record, so it is never reworded. */
 export const HOLD_REASON = 'held after a recovery';
@@ -45,7 +45,7 @@ export function holdIfUnconfirmed(turn: Turn, entry: DeviceState): boolean {
   return true;
 }
 
-function hold(turn: Turn, entry: DeviceState, recovery: LeafIndex, delay: RecordFields): void {
+function hold(turn: Turn, entry: DeviceState, recovery: LeafIndex, delay: DelayFields): void {
   const { device } = entry;
   entry.device = { ...device, held: true };
   if (device.stop !== null && isOrderedStop(device.stop)) {

@@ -11,6 +11,7 @@ import type { SubscriberState } from './subscribers.js';
 import type { Trouble } from './alerts.js';
 import type { Turn } from '../apply-context.js';
 import type { Language } from '../../base/language.js';
+import type { RecordFields } from '../records.js';
 
 /** How long a notice is owed to whom it does not reach. */
 export const OWED_FOR = 30n * 86_400n * NS_PER_S;
@@ -71,13 +72,14 @@ export interface Telling<K extends NoticeKind> {
  * refused any more. It never fails.
  */
 export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers, facts }: Telling<K>): void {
+  const noticeKind: NoticeKind = kind;
   if (turn.state.version < versionOfNotice(kind)) return;
   for (const named of subscribers === 'all' ? [null] : portions(subscribers)) {
     const notice = turn.record('notice', {
-      kind,
+      kind: noticeKind,
       about: leaf,
       subscribers: named ?? undefined,
-      facts: { ...facts },
+      facts: factsBody(facts),
     });
     const until = taiNs(turn.time + OWED_FOR);
     recordLapsed(turn, owe(turn.state.outbox, { leaf: notice, subscribers: named, until }));
@@ -167,3 +169,5 @@ function firstFrom(notices: readonly Notice[], from: LeafIndex): number {
   }
   return low;
 }
+
+const factsBody = (facts: NoticeFacts[NoticeKind]): RecordFields<'notice'>['facts'] => ({ ...facts });

@@ -5,7 +5,6 @@
 
 import { hexOf } from '../../base/bytes.js';
 import type { PosixSeconds } from '../../base/calendar.js';
-import { asText } from '../../base/cbor-reader.js';
 import { outcomes, readFields, type Day, type EntryFields, type Outcome } from '../../register/entry.js';
 import { entryKindNames, firstStage, type EntryKind } from '../../register/kinds.js';
 import type { EntryFacts } from './cluster-facts.js';
@@ -46,14 +45,14 @@ const RECORDS = 8_192;
 export function signaturesIn(past: Past): (record: PastRecord) => Signatures {
   const votes = new Map<number, PastRecord[]>();
   for (const vote of past.records({ type: 'orderVote' }, RECORDS).toReversed())
-    if (vote.fields.text('vote') === 'approved') {
-      const proposal = vote.fields.uint('proposal');
+    if (vote.fields('orderVote').vote === 'approved') {
+      const proposal = vote.reader.uint('proposal');
       votes.set(proposal, [...(votes.get(proposal) ?? []), vote]);
     }
   return (record) => {
-    const approvals = votes.get(record.fields.optionalUint('proposal') ?? -1) ?? [];
+    const approvals = votes.get(record.fields('entryChanged').proposal ?? -1) ?? [];
     return {
-      signers: [record, ...approvals].flatMap(({ fields }) => fields.optionalText('signer') ?? []),
+      signers: [record, ...approvals].flatMap(({ reader }) => reader.optionalText('signer') ?? []),
       approvals: approvals.map(({ leaf }) => leaf),
     };
   };
@@ -72,33 +71,38 @@ export function historiesIn(past: Past): Histories {
         ...opened,
         steps: [{ ...head, stage: firstStage(opened.kind), fields }],
       });
-    const steps = record.fields.has('after') ? histories.get(record.fields.uint('entry'))?.steps : undefined;
+    const steps = record.fields('entryChanged').has('after')
+      ? histories.get(record.fields('entryChanged').entry)?.steps
+      : undefined;
     steps?.push({ ...head, ...changeBy(record, steps.at(-1)?.stage ?? '') });
   }
   return histories;
 }
 
-function openedBy({ fields }: PastRecord): readonly (Omit<EntryHistory, 'steps'> & Pick<Step, 'fields'>)[] {
-  if (fields.has('entries'))
-    return fields
+function openedBy({
+  fields,
+  reader,
+}: PastRecord): readonly (Omit<EntryHistory, 'steps'> & Pick<Step, 'fields'>)[] {
+  if (fields('entryOpened').has('entries'))
+    return reader
       .maps('entries', (entry) => ({ kind: entry.oneOf('kind', entryKindNames), fields: readFields(entry) }))
-      .map((entry, place) => ({ ...entry, number: fields.uint('first') + place }));
-  if (!fields.has('cause')) return [];
-  const subscribers = fields.array('subscribers', (id, path) => asText(id, {}, path));
-  const cause = { code: fields.text('cause'), leaf: fields.uint('because') };
-  return [{ number: fields.uint('entry'), kind: 'incident', cause, fields: { subscribers } }];
+      .map((entry, place) => ({ ...entry, number: fields('entryOpened').first + place }));
+  if (!fields('incident').has('cause')) return [];
+  const { subscribers } = fields('incident');
+  const cause = { code: fields('incident').cause, leaf: fields('incident').because };
+  return [{ number: fields('incident').entry, kind: 'incident', cause, fields: { subscribers } }];
 }
 
-function changeBy({ fields }: PastRecord, stage: string): Pick<Step, 'stage' | 'fields' | 'closing'> {
-  if (fields.has('outcome'))
+function changeBy({ fields, reader }: PastRecord, stage: string): Pick<Step, 'stage' | 'fields' | 'closing'> {
+  if (fields('entryClosed').has('outcome'))
     return {
       stage,
       fields: {},
-      closing: { outcome: fields.oneOf('outcome', outcomes), reason: fields.text('reason') },
+      closing: { outcome: reader.oneOf('outcome', outcomes), reason: fields('entryClosed').reason },
     };
   return {
-    stage: fields.value('stage') === null ? stage : fields.text('stage'),
-    fields: fields.map('change', readFields),
+    stage: fields('entryChanged').stage ?? stage,
+    fields: reader.map('change', readFields),
   };
 }
 

@@ -10,6 +10,7 @@ import type { RecordFilter } from '../../history/subject.js';
 import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
+import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
 export interface Question {
   readonly filter: RecordFilter & { readonly type?: RecordType };
@@ -29,7 +30,9 @@ export interface Leaf {
 export interface PastRecord {
   readonly leaf: number;
   readonly time: PosixSeconds;
-  readonly fields: CborReader;
+  readonly fields: <T extends RecordType>(type: T) => StrictRecord<T>;
+  /** For the parsers that records share with node commands and orders. */
+  readonly reader: CborReader;
 }
 
 /** Days are compared here: a leap second that this program does not know of changes nothing. */
@@ -90,7 +93,7 @@ export class Past {
   newestOfEach(type: RecordType, devices: number): (device: string) => PastRecord | undefined {
     const limit = Math.ceil(devices * ROUND);
     const round = this.records({ type }, limit);
-    const newest = new Map(round.toReversed().map((record) => [record.fields.text('device'), record]));
+    const newest = new Map(round.toReversed().map((record) => [record.reader.text('device'), record]));
     return (device) =>
       newest.get(device) ?? (round.length < limit ? undefined : this.newest({ type, device }));
   }
@@ -102,8 +105,10 @@ export class Past {
   /** @param leaves ascending @throws CborError for a leaf that is no record */
   answer(question: Question, leaves: readonly Leaf[]): void {
     const records = leaves.map(({ index, leaf }) => {
-      const fields = new CborReader(recordOf(leaf) ?? new Map(), `leaf ${index}`);
-      return { leaf: index, time: secondsOf(fields.int64('time')), fields };
+      const record = recordOf(leaf) ?? new Map<string, never>();
+      const fields: PastRecord['fields'] = (type) => strictFieldsOf(type, record, index);
+      const reader = new CborReader(record, `leaf ${index}`);
+      return { leaf: index, time: secondsOf(reader.int64('time')), fields, reader };
     });
     this.#answers.set(keyOf(question), records.reverse());
     this.#open.delete(keyOf(question));

@@ -85,7 +85,7 @@ function inService({
 }: Pick<Scene, 'facts' | 'past' | 'now'>): ClusterFacts['devices'] {
   if (!devices.some(({ stopped }) => stopped)) return devices;
   const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
-  const lately = new Set(recent.map(({ fields }) => fields.text('device')));
+  const lately = new Set(recent.map(({ fields }) => fields('measurement').device));
   // With so many there may be more.
   return recent.length === STOPS
     ? devices

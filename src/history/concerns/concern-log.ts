@@ -3,13 +3,13 @@
 import { concernKinds, concernsOfRecord, type ConcernKind } from '../../authority/concerns/table.js';
 import type { RecordType } from '../../authority/records.js';
 import type { CborMap } from '../../base/cbor.js';
-import { CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import type { Concern, ConcernReader, Tracked } from './concern.js';
 import { Stops, SuspendedKeys } from './devices.js';
 import { Doubts, StolenKeys, type DoubtScope } from './evidence.js';
 import { Incidents } from './incidents.js';
 import { Interruptions, LostRecords } from './service.js';
+import { commonOf, strictFieldsOf } from '../../authority/records/index.js';
 
 /** `ConcernLog` ignores all other types, so a reader with an index need fetch only these. */
 export const concernRecordTypes: readonly RecordType[] = (
@@ -42,16 +42,16 @@ export class ConcernLog {
 
   /** Takes the records in the order of the log. @throws CborError for one that cannot be read */
   add(leaf: number, map: CborMap): void {
-    const type = concernRecordTypes.find((known) => known === map.get('type'));
+    const stated = commonOf(map).type;
+    const type = concernRecordTypes.find((known) => known === stated);
     if (type === undefined) return;
-    const fields = new CborReader(map, `leaf ${leaf}`);
-    const time = taiNs(fields.int64('time'));
+    const time = taiNs(strictFieldsOf(type, map, leaf).time);
     if (type === 'registration') {
-      const subscriber = fields.text('subscriber');
-      this.#owners.set(fields.text('device'), subscriber);
+      const { subscriber, device } = strictFieldsOf(type, map, leaf);
+      this.#owners.set(device, subscriber);
       if (!this.#joined.has(subscriber)) this.#joined.set(subscriber, time);
     }
-    for (const kind of concernsOfRecord[type]) this.#readers[kind].add({ leaf, type, time, map, fields });
+    for (const kind of concernsOfRecord[type]) this.#readers[kind].add({ leaf, type, time, map });
   }
 
   /** In the order in which they were recorded. */

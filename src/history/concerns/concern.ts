@@ -3,7 +3,6 @@
 import type { ConcernKind } from '../../authority/concerns/table.js';
 import type { RecordType } from '../../authority/records.js';
 import type { CborMap } from '../../base/cbor.js';
-import type { CborReader } from '../../base/cbor-reader.js';
 import type { TaiNs } from '../../time/types.js';
 
 export interface Concern {
@@ -43,7 +42,6 @@ export interface LogRecord {
   readonly type: RecordType;
   readonly time: TaiNs;
   readonly map: CborMap;
-  readonly fields: CborReader;
 }
 
 /** Follows the concerns of one kind. It is given the records that the table lists for that kind, in the order of the log. */

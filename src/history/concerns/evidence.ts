@@ -1,12 +1,11 @@
 /** What makes evidence unreliable: stolen keys, and the doubts that src/verify/doubts derives from them and from other causes. */
 
 import { hexOf } from '../../base/bytes.js';
-import type { CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
 import { taiNs } from '../../time/types.js';
 import { isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import { begunBy, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import { recordAs, strictFieldsOf } from '../../authority/records/index.js';
 
 /**
  * `recorded`: the doubts that the state machine holds. They follow from the records alone, so a report that uses them can be derived again.
@@ -27,10 +26,10 @@ export class Doubts implements ConcernReader {
   }
 
   add({ leaf, map }: LogRecord): void {
-    const members = map.get('members');
-    for (const member of Array.isArray(members) ? (members as readonly CborValue[]) : [])
-      if (isMap(member) && member.get('kind') === 'witness')
-        this.#witnesses.add(member.get('id') ?? member.get('node'));
+    for (const member of recordAs('genesis', map)?.members ?? [])
+      if (member?.kind === 'witness') this.#witnesses.add(member.id);
+    for (const member of recordAs('membershipChanged', map)?.members ?? [])
+      if (member?.kind === 'witness') this.#witnesses.add(member.node);
     const before = this.log.recorded;
     this.log.inspect(leaf, map);
     const after = this.log.recorded;
@@ -74,21 +73,23 @@ export class StolenKeys implements ConcernReader {
   }
 
   add(record: LogRecord): void {
-    const { type, leaf, time, map, fields } = record;
-    if (type === 'credential' && fields.text('change') !== 'compromised') return;
-    const key = hexOf(fields.bytes('spki'));
-    const since = fields.has('since') ? taiNs(fields.int64('since')) : null;
-    const first = { leaf: fields.optionalUint('extends') ?? leaf, time };
+    const { type, leaf, time, map } = record;
+    const fields = strictFieldsOf('keyCompromised', map, leaf);
+    const credential = type === 'credential' ? strictFieldsOf(type, map, leaf) : null;
+    if (credential !== null && credential.change !== 'compromised') return;
+    const key = hexOf(fields.spki);
+    const since = fields.since === undefined ? null : taiNs(fields.since);
+    const first = { leaf: credential?.extends ?? leaf, time };
     const refuse = (whose: Partial<Tracked>): void =>
       void this.#refused.push({ key, concern: begunBy(first, { since, ...whose }) });
-    this.#reasons.set(leaf, fields.text('reason'));
-    if (type === 'credential') {
-      refuse({ cause: 'deviceKey', device: fields.text('device') });
+    this.#reasons.set(leaf, fields.reason);
+    if (credential !== null) {
+      refuse({ cause: 'deviceKey', device: credential.device });
       return;
     }
     // Before version 7 only this second record says since when the key of a device was stolen.
     for (const known of this.#refused) if (known.key === key) known.concern.since ??= since;
-    if (map.get('issuing') === true) refuse({ cause: 'nodeKey', node: fields.text('holder') });
+    if (fields.issuing === true) refuse({ cause: 'nodeKey', node: fields.holder ?? '' });
   }
 
   all(): readonly Tracked[] {

@@ -1,9 +1,12 @@
 /** The incidents of the register. Their texts and the reason for closing them are for the staff, and are not read here. */
 
-import { EVERYBODY, readFields, type EntryFields } from '../../register/entry.js';
+import { EVERYBODY } from '../../register/entry.js';
 import type { IncidentCause } from '../../register/incidents.js';
 import { taiNs } from '../../time/types.js';
 import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
+
+type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;
 
 /** Before version 7 of the state machine these named no subscriber if their cause was announced to all of them. */
 const announcedToAll: readonly string[] = ['emergencyStop', 'clockOutOfTolerance'] satisfies IncidentCause[];
@@ -12,37 +15,31 @@ export class Incidents implements ConcernReader {
   readonly #byNumber = new Map<number, Tracked>();
 
   add(record: LogRecord): void {
-    const { type, leaf, time, fields } = record;
+    const { type, leaf, time, map } = record;
     if (type === 'incident') {
-      const [cause, named] = [fields.text('cause'), readFields(fields)];
-      const isOfAll = named.subscribers?.length === 0 && announcedToAll.includes(cause);
-      this.#open(
-        record,
-        fields.uint('entry'),
-        cause,
-        isOfAll ? { ...named, subscribers: [EVERYBODY] } : named,
-      );
+      const { entry, cause, sites, subscribers } = strictFieldsOf(type, map, leaf);
+      const named = { sites, subscribers };
+      const isOfAll = subscribers.length === 0 && announcedToAll.includes(cause);
+      this.#open(record, entry, cause, isOfAll ? { ...named, subscribers: [EVERYBODY] } : named);
     } else if (type === 'entryOpened') {
-      const entries = fields.maps('entries', (entry) => ({
-        kind: entry.text('kind'),
-        named: readFields(entry),
-      }));
-      entries.forEach(({ kind, named }, i) => {
-        if (kind === 'incident') this.#open(record, fields.uint('first') + i, '', named);
+      const { entries, first } = strictFieldsOf(type, map, leaf);
+      entries.forEach((entry, i) => {
+        if (entry.kind === 'incident') this.#open(record, first + i, '', entry);
       });
     } else {
-      const known = this.#byNumber.get(fields.uint('entry'));
+      const fields = strictFieldsOf('entryClosed', map, leaf);
+      const known = this.#byNumber.get(fields.entry);
       if (known === undefined) return;
       if (type === 'entryChanged') {
-        change(known, fields.map('change', readFields), leaf);
+        change(known, strictFieldsOf(type, map, leaf).change, leaf);
         return;
       }
       end(known, time);
-      if (fields.text('outcome') === 'mistaken') [known.withdrawn, known.revised] = [true, leaf];
+      if (fields.outcome === 'mistaken') [known.withdrawn, known.revised] = [true, leaf];
     }
   }
 
-  #open(record: LogRecord, number: number, cause: string, named: Partial<EntryFields>): void {
+  #open(record: LogRecord, number: number, cause: string, named: Extent): void {
     const incident = begunBy(record, { number, cause, audience: [] });
     change(incident, named, record.leaf);
     this.#byNumber.set(number, incident);
@@ -53,7 +50,7 @@ export class Incidents implements ConcernReader {
   }
 }
 
-function change(incident: Tracked, { since, subscribers, sites }: Partial<EntryFields>, leaf: number): void {
+function change(incident: Tracked, { since, subscribers, sites }: Extent, leaf: number): void {
   if (since !== undefined) incident.since = taiNs(since ?? incident.reported);
   // Nobody who was named can be taken off again, so an empty list changes nothing.
   if (subscribers !== undefined && subscribers.length > 0)

@@ -2,6 +2,7 @@
 
 import { taiNs } from '../../time/types.js';
 import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import { strictFieldsOf } from '../../authority/records/index.js';
 
 type ServiceKind = 'emergency' | 'interruption' | 'termination';
 
@@ -15,15 +16,15 @@ export class Interruptions implements ConcernReader {
   }
 
   add(record: LogRecord): void {
-    const { type, time, leaf, fields } = record;
+    const { type, time, leaf, map } = record;
     if (type === 'serviceSuspended' || type === 'serviceTerminated') {
       this.#ordered(record);
       return;
     }
-    const known = this.#all.get(fields.uint('service'));
+    const known = this.#all.get(strictFieldsOf('serviceResumed', map, leaf).service);
     if (known === undefined) return;
     if (type === 'interruption') {
-      if (fields.text('change') === 'began') known.open = true;
+      if (strictFieldsOf(type, map, leaf).change === 'began') known.open = true;
       else end(known, time);
     } else if (!known.open) {
       // It was called off before it began.
@@ -32,16 +33,17 @@ export class Interruptions implements ConcernReader {
   }
 
   #ordered(record: LogRecord): void {
-    const { type, time, leaf, fields } = record;
-    const from = fields.has('from') ? taiNs(fields.int64('from')) : null;
+    const { type, time, leaf, map } = record;
+    const fields = strictFieldsOf('serviceSuspended', map, leaf);
+    const from = fields.from === undefined ? null : taiNs(fields.from);
     const kind = type === 'serviceTerminated' ? 'termination' : from === null ? 'emergency' : 'interruption';
     if (kind !== this.#wanted) return;
-    const { of, name } = fields.map('scope', (scope) => ({ of: scope.text('of'), name: scope.text('name') }));
+    const { of, name } = fields.scope;
     const concern = begunBy(record, {
       audience: of === 'subscriber' ? [name] : 'all',
       device: of === 'device' ? name : '',
       site: of === 'site' ? name : '',
-      reason: fields.text('reason'),
+      reason: fields.reason,
       since: from ?? time,
       open: false,
     });
@@ -58,8 +60,9 @@ export class LostRecords implements ConcernReader {
   readonly #all: Tracked[] = [];
 
   add(record: LogRecord): void {
-    if (!record.fields.has('at')) return;
-    const at = taiNs(record.fields.int64('at'));
+    const fields = strictFieldsOf('recovery', record.map, record.leaf);
+    if (fields.at === undefined) return;
+    const at = taiNs(fields.at);
     this.#all.push(begunBy(record, { until: at, reported: at, open: false }));
   }
 

@@ -16,6 +16,7 @@ import { SEARCHED } from '../../rpc/services/own-evidence.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '../../verify/report-receipt.js';
 import { RpcError } from '../../wire/rpc-error.js';
+import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
 
 const types = [
   ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
@@ -121,7 +122,7 @@ export class Holdings implements HoldingsDoor {
     const record = await this.#recordAt(index);
     // A cluster of one node announces its report in the next leaf, of the same entry: that is all the confirmation there will be.
     const isLast = index + 1 === this.#log.size();
-    const next = record.get('type') === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
+    const next = commonOf(record).type === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
     this.#take(index, record);
     if (next !== null) this.#confirm(index + 1, next);
   }
@@ -132,18 +133,18 @@ export class Holdings implements HoldingsDoor {
   }
 
   #take(leaf: number, record: CborMap): void {
-    const [type, details, document] = [record.get('type'), record.get('details'), record.get('document')];
+    const { type, details, device } = commonOf(record);
+    const document = recordAs('report', record)?.document;
     const report = readReportRecord(record);
-    if (report !== null && document instanceof Uint8Array)
-      this.#unconfirmed.set(leaf, { ...report, leaf, document });
+    if (report !== null && document !== undefined) this.#unconfirmed.set(leaf, { ...report, leaf, document });
     this.#confirm(leaf, record);
     this.#concerns.add(leaf, record);
     if (type === 'noticesSent')
       for (const result of new CborReader(record, `leaf ${leaf}`).maps('results', readDeliveryResult))
         this.#deliveries.take(result);
-    if (!(details instanceof Uint8Array)) return;
-    if (type === 'units') add(this.#units, record.get('device'), details);
-    if (type === 'reportNote') add(this.#notes, record.get('subscriber'), details);
+    if (details === undefined) return;
+    if (type === 'units') add(this.#units, device, details);
+    if (type === 'reportNote') add(this.#notes, fieldsOf(type, record).subscriber, details);
   }
 
   #confirm(confirmedLeaf: number, record: CborMap): void {

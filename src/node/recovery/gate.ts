@@ -13,6 +13,7 @@ import { CATCHING_UP } from '../health/condition.js';
 import type { Holds } from './holds.js';
 import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';
+import { recordAs } from '../../authority/records/index.js';
 
 export interface GateParts {
   readonly authority: Pick<Authority, 'checkpointPolicy' | 'device' | 'recoveries'>;
@@ -117,8 +118,6 @@ export class RecoveryGate {
 
 /** After a recovery another record stands at the leaf of a lost one. */
 function isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
-  const record = recordOf(leaf);
-  return (
-    record?.get('type') === 'stopOrder' && record.get('device') === device && record.get('reason') === reason
-  );
+  const stop = recordAs('stopOrder', recordOf(leaf));
+  return stop?.device === device && stop.reason === reason;
 }

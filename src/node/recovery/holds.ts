@@ -14,6 +14,7 @@ import type { Authority } from '../../authority/api.js';
 import type { Device } from '../../authority/model.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import type { CommandResult } from '../proposing/proposals.js';
+import { commonOf } from '../../authority/records/index.js';
 
 /** The answer to an approval that apply would still accept before version 7. */
 export const ENDED_BY_RECOVERY: CommandResult = {
@@ -94,8 +95,8 @@ export class Holds {
 
 /** The device that people permit with this record, or null. The end of an interruption also releases devices, but nobody signs that. */
 function signedFor(leaf: Uint8Array): string | null {
-  const record = recordOf(leaf);
-  const [type, device] = [record?.get('type'), record?.get('device')];
-  const permits = type === 'registration' || (type === 'stopRelease' && record?.has('signature') === true);
-  return permits && typeof device === 'string' ? device : null;
+  const record = commonOf(recordOf(leaf));
+  const permits =
+    record.type === 'registration' || (record.type === 'stopRelease' && record.has('signature'));
+  return permits ? (record.device ?? null) : null;
 }

@@ -15,6 +15,7 @@ import type { Foundation } from '../components.js';
 import { noticeIn, plainValuesOf, valuesOf, type NoticeRecord } from '../../notices/values.js';
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { parseIdentity } from '../../verify/identity.js';
+import { recordAs } from '../../authority/records/index.js';
 
 const utf8 = new TextDecoder('utf-8');
 
@@ -133,6 +134,5 @@ export const lettersOf = ({ env, options, parts }: Foundation): Letters =>
 
 /** Only what a person wrote to subscribers: other bodies are not for them. */
 function wordsOf(behind: CborMap | null): Uint8Array | null {
-  const hash = behind?.get('type') === 'noticeOrder' ? behind.get('details') : undefined;
-  return hash instanceof Uint8Array ? hash : null;
+  return recordAs('noticeOrder', behind)?.details ?? null;
 }

@@ -12,6 +12,7 @@ import { isSignedBy, readSignedOrder, type SignedOrder } from '../../verify/orde
 import { RpcError } from '../../wire/rpc-error.js';
 import { CliError, exitCodes } from '../errors.js';
 import { fingerprintOf } from '../answers.js';
+import { commonOf } from '../../authority/records/index.js';
 
 export interface Proposal {
   readonly leaf: number;
@@ -31,7 +32,7 @@ export interface Proposal {
 /** @throws CliError NOT_WAITING if the leaf is no proposal, SIGNATURE_INVALID if it is not of the person whom it names */
 export async function proposalAt(connection: Connection, leaf: number): Promise<Proposal> {
   const map = await recordAt(connection, leaf);
-  if (map.get('type') !== 'orderProposed')
+  if (commonOf(map).type !== 'orderProposed')
     throw new CliError(
       exitCodes.failed,
       'NOT_WAITING',

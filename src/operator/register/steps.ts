@@ -1,12 +1,12 @@
 /** The steps of an entry, read from the log: each record names the one before. */
 
 import type { Order } from '../../authority/orders/index.js';
-import { integerOf } from '../../verify/log/audit-records.js';
 import { taiNs } from '../../time/types.js';
 import type { Connection, Connected } from '../connection.js';
 import { recordAt } from '../orders/proposal.js';
 import type { KnownEntry } from './entries.js';
 import { utc } from '../time-text.js';
+import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
 
 export interface Step {
   readonly leaf: number;
@@ -26,21 +26,17 @@ export async function stepsOf(
   const steps: Step[] = [];
   for (let leaf = changed; steps.length < MOST;) {
     const record = await recordAt(connection, leaf);
-    const text = (key: string): string => {
-      const value = record.get(key);
-      return typeof value === 'string' ? value : '';
-    };
-    const details = [text('stage'), text('outcome'), text('reason'), text('cause')].filter(
-      (part) => part !== '',
-    );
+    const { type = '', time = 0n, signer = '', node = '', reason = '' } = commonOf(record);
+    const { stage, after: before } = fieldsOf('entryChanged', record);
+    const [outcome, cause] = [recordAs('entryClosed', record)?.outcome, recordAs('incident', record)?.cause];
+    const details = [stage ?? '', outcome ?? '', reason, cause ?? ''].filter((part) => part !== '');
     steps.unshift({
       leaf,
-      time: utc(taiNs(integerOf(record.get('time')) ?? 0n)),
-      by: text('signer') || text('node'),
-      what: [verbs[text('type')] ?? text('type'), ...details].join(' · '),
+      time: utc(taiNs(time)),
+      by: signer || node,
+      what: [verbs[type] ?? type, ...details].join(' · '),
     });
-    const before = record.get('after');
-    if (leaf === opened || typeof before !== 'number') break;
+    if (leaf === opened || before === undefined) break;
     leaf = before;
   }
   return steps;
@@ -52,8 +48,8 @@ export async function numbersIn(
   leaf: number,
 ): Promise<Readonly<Record<string, string>>> {
   const record = await recordAt(connection, leaf);
-  const [first, entries] = [record.get('first'), record.get('entries')];
-  if (typeof first !== 'number' || !Array.isArray(entries)) return {};
+  const { first, entries } = fieldsOf('entryOpened', record);
+  if (first === undefined || entries === undefined) return {};
   return entries.length === 1
     ? { entry: String(first) }
     : { entries: `${first} to ${first + entries.length - 1}` };

@@ -10,7 +10,7 @@ import type { Connection } from '../../operator/connection.js';
 import { LogReader } from '../../operator/log-reader.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '../../time/types.js';
-import { integerOf, recordOf } from '../../verify/log/audit-records.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 import type { Genesis } from '../../verify/genesis.js';
 import type { People } from '../../verify/members/people.js';
 import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
@@ -24,6 +24,7 @@ import { fingerprintOf } from '../../operator/answers.js';
 import { peopleOf } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../operator/device-lookup.js';
+import { commonOf, strictFieldsOf } from '../../authority/records/index.js';
 
 /** The first state machine version whose programs know holds. */
 const HOLDS_SINCE = 7;
@@ -153,15 +154,13 @@ export async function findingsOf(connection: Connection, receipts: KeptReceipts 
 }
 
 function recoveryIn(leaf: number, record: CborMap): RecordedRecovery {
-  const firstAudit = record.get('firstAudit');
+  const fields = strictFieldsOf('recovery', record, leaf);
   return {
     leaf,
-    survivor: record.get('survivor') as string,
-    lostFrom: taiNs(integerOf(record.get('time')) ?? 0n),
-    at: taiNs(
-      integerOf(record.get('at')) ?? orderedAt(decodeRecoveryOrder(record.get('statement') as Uint8Array)),
-    ),
-    firstAudit: typeof firstAudit === 'number' ? firstAudit : null,
+    survivor: fields.survivor,
+    lostFrom: taiNs(fields.time),
+    at: taiNs(fields.at ?? orderedAt(decodeRecoveryOrder(fields.statement))),
+    firstAudit: fields.firstAudit ?? null,
   };
 }
 
@@ -224,7 +223,8 @@ async function waitingReleases(connection: Connection): Promise<ReadonlyMap<stri
   const releases = new Map<string, string>();
   for (const { command, leafIndex } of (await connection.call('ListWaitingOrders', {})).value.orders) {
     if (command !== 'releaseHeld' && command !== 'releaseClient') continue;
-    const { order } = orderIn((await recordAt(connection, Number(leafIndex))).get('statement') as Uint8Array);
+    const { statement = new Uint8Array(0) } = commonOf(await recordAt(connection, Number(leafIndex)));
+    const { order } = orderIn(statement);
     if (order.command === 'releaseClient') releases.set(order.device, leafIndex);
     if (order.command === 'releaseHeld') for (const device of order.devices) releases.set(device, leafIndex);
   }

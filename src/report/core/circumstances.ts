@@ -20,6 +20,7 @@ import {
   type Standard,
 } from './format.js';
 import { correctionsIn } from './later-corrections.js';
+import { commonOf, fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
 
 const ownTypes = [
   'genesis',
@@ -36,8 +37,6 @@ const ownTypes = [
   'reportNote',
   'report',
 ] as const;
-
-type Circumstantial = (typeof ownTypes)[number];
 
 /** The types of records that `Circumstances` reads, whenever they were made. */
 export const circumstantialTypes: readonly string[] = [...new Set([...ownTypes, ...concernRecordTypes])];
@@ -87,11 +86,13 @@ export class Circumstances {
 
   /** Leaves in the order of the log. @throws CborError for a record that cannot be read */
   add(leaf: number, record: CborMap): void {
-    const type = record.get('type') as Circumstantial;
+    const stated = commonOf(record).type;
+    const type = ownTypes.find((known) => known === stated);
     this.concerns.add(leaf, record);
+    if (type === undefined) return;
     switch (type) {
       case 'versionRaised':
-        this.#versions.push({ leaf, version: new CborReader(record, `leaf ${leaf}`).uint('version') });
+        this.#versions.push({ leaf, version: strictFieldsOf(type, record, leaf).version });
         return;
       case 'genesis':
         this.#born(leaf, record);
@@ -107,7 +108,9 @@ export class Circumstances {
         this.#devices.add(leaf, record);
         return;
       case 'membershipChanged':
-        this.#know(record, 'node');
+        // A name is never used for a second node.
+        for (const { node, site } of strictFieldsOf(type, record, leaf).members ?? [])
+          this.#sites.set(node, site);
         return;
       case 'circularT':
       case 'commonView':
@@ -117,38 +120,27 @@ export class Circumstances {
         return;
       case 'reportNote':
       case 'report':
-        if (record.get('month') === formatMonth(this.month)) this.#reported(type, leaf, record);
+        if (fieldsOf(type, record).month === formatMonth(this.month)) this.#reported(type, leaf, record);
     }
   }
 
   #born(leaf: number, record: CborMap): void {
-    const reader = new CborReader(record, `leaf ${leaf}`);
-    this.cluster = reader.text('cluster');
-    this.#versions.push({ leaf, version: reader.uint('stateMachineVersion') });
+    const reader = strictFieldsOf('genesis', record, leaf);
+    this.cluster = reader.cluster;
+    this.#versions.push({ leaf, version: reader.stateMachineVersion });
     this.#policies.push(policyIn(leaf, record));
-    this.#know(record, 'id');
-  }
-
-  /** A name is never used for a second node. */
-  #know(record: CborMap, name: 'id' | 'node'): void {
-    const members = record.get('members');
-    for (const member of Array.isArray(members) ? (members as readonly unknown[]) : []) {
-      if (!(member instanceof Map)) continue;
-      const [node, site] = [member.get(name), member.get('site')] as unknown[];
-      if (typeof node === 'string' && typeof site === 'string') this.#sites.set(node, site);
-    }
+    for (const { id, site } of reader.members) this.#sites.set(id, site);
   }
 
   #reported(type: 'reportNote' | 'report', leaf: number, record: CborMap): void {
-    const reader = new CborReader(record, `leaf ${leaf}`);
-    const subscriber = reader.text('subscriber');
+    const reader = strictFieldsOf('report', record, leaf);
+    const subscriber = reader.subscriber;
     if (type === 'reportNote') {
-      const recorded = taiNs(reader.int64('time'));
-      this.#notes.push({ leaf, recorded, subscriber, details: reader.bytes('details') });
+      const recorded = taiNs(reader.time);
+      this.#notes.push({ leaf, recorded, subscriber, details: strictFieldsOf(type, record, leaf).details });
       return;
     }
-    const [number, hash, says] = [reader.uint('number'), reader.bytes('hash'), reader.bytes('says')];
-    const size = reader.uint('size');
+    const { number, hash, says, size } = reader;
     this.#earlier.set(subscriber, {
       subscriber,
       number,
@@ -237,10 +229,10 @@ const isSame = (a: Standard, b: Standard): boolean =>
   a.certificateLife === b.certificateLife;
 
 function policyIn(leaf: number, record: CborMap): PolicySince {
-  const reader = new CborReader(record, `leaf ${leaf}`);
-  const policy = reader.value('policy');
+  const reader = strictFieldsOf('clusterPolicy', record, leaf);
+  const policy = reader.raw('policy') ?? null;
   return {
-    since: taiNs(reader.int64('time')),
+    since: taiNs(reader.time),
     policy: readClusterPolicy(new CborReader(isMap(policy) ? policy : new Map(), `leaf ${leaf}.policy`)),
   };
 }

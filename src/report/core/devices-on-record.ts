@@ -6,6 +6,7 @@ import type { AuditPolicy } from '../../authority/model.js';
 import { readAuditOverrides } from '../../authority/policy.js';
 import { carriedOut } from '../../history/concerns/devices.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
 export interface Stop {
   readonly order: number;
@@ -33,13 +34,13 @@ export class DevicesOnRecord {
   readonly #devices = new Map<string, DeviceOnRecord>();
 
   add(leaf: number, record: CborMap): void {
-    const reader = new CborReader(record, `leaf ${leaf}`);
-    const since = taiNs(reader.int64('time'));
-    const device = reader.text('device');
-    if (record.get('type') === 'registration') {
+    const reader = strictFieldsOf('registration', record, leaf);
+    const since = taiNs(reader.time);
+    const device = reader.device;
+    if (reader.type === 'registration') {
       this.#devices.set(device, {
         device,
-        subscriber: reader.text('subscriber'),
+        subscriber: reader.subscriber,
         registered: since,
         removed: null,
         overrides: [{ since, policy: overridesIn(reader) }],
@@ -48,7 +49,7 @@ export class DevicesOnRecord {
       return;
     }
     const known = this.#devices.get(device);
-    if (known !== undefined) change(known, leaf, since, reader, record);
+    if (known !== undefined) change(known, leaf, since, record);
   }
 
   /** Of one subscriber, in the order of their registration. */
@@ -57,30 +58,26 @@ export class DevicesOnRecord {
   }
 }
 
-function change(
-  known: DeviceOnRecord,
-  leaf: number,
-  since: TaiNs,
-  reader: CborReader,
-  record: CborMap,
-): void {
-  const type = reader.text('type');
+function change(known: DeviceOnRecord, leaf: number, since: TaiNs, record: CborMap): void {
+  const { type } = commonOf(record);
   if (type === 'deregistration') known.removed = since;
-  if (type === 'devicePolicy') known.overrides.push({ since, policy: overridesIn(reader) });
-  if (type === 'stopOrder') stop(known, leaf, carriedOut(record.get('happened')) ?? since, reader);
+  if (type === 'devicePolicy')
+    known.overrides.push({ since, policy: overridesIn(strictFieldsOf(type, record, leaf)) });
+  if (type === 'stopOrder')
+    stop(known, leaf, carriedOut(record) ?? since, strictFieldsOf(type, record, leaf));
   // Only one stop can stand. Where another one was ordered meanwhile, the release names that one.
   if (type === 'stopRelease') for (const one of known.stops) one.to ??= since;
 }
 
 /** A record that extends a known stop dates it back: some node had carried out the order earlier. */
-function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: CborReader): void {
-  const extended = reader.optionalUint('extends');
+function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: StrictRecord<'stopOrder'>): void {
+  const extended = reader.extends;
   const known = stops.find(({ order }) => order === extended);
-  if (known === undefined) stops.push({ order: leaf, reason: reader.text('reason'), from, to: null });
+  if (known === undefined) stops.push({ order: leaf, reason: reader.reason, from, to: null });
   else if (from < known.from) known.from = from;
 }
 
-function overridesIn(reader: CborReader): Partial<AuditPolicy> {
-  const policy = reader.value('policy');
+function overridesIn(reader: StrictRecord<'devicePolicy' | 'registration'>): Partial<AuditPolicy> {
+  const policy = reader.raw('policy') ?? null;
   return isMap(policy) ? readAuditOverrides(new CborReader(policy, 'policy')) : {};
 }

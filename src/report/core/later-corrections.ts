@@ -1,7 +1,7 @@
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { CborReader, isMap } from '../../base/cbor-reader.js';
+import type { CborMap } from '../../base/cbor.js';
 import { posixOfMjd } from '../../time/transfer-text.js';
 import type { Correction } from './format.js';
+import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
 /** What a Circular T or a common view says of a time that lies, at least partly, in [from, to); POSIX seconds. */
 export function correctionsIn(
@@ -10,33 +10,31 @@ export function correctionsIn(
   from: bigint,
   to: bigint,
 ): readonly Correction[] {
-  const reader = new CborReader(record, `leaf ${leaf}`);
-  const all = record.get('type') === 'circularT' ? ofCircularT(leaf, reader) : [ofCommonView(leaf, reader)];
+  const all =
+    commonOf(record).type === 'circularT'
+      ? ofCircularT(leaf, strictFieldsOf('circularT', record, leaf))
+      : [ofCommonView(leaf, strictFieldsOf('commonView', record, leaf))];
   return all.filter((correction) => correction.from < to && correction.to >= from);
 }
 
-function ofCircularT(leaf: number, reader: CborReader): readonly Correction[] {
-  const stated = partOf(reader.value('uncertainty')).get('u');
-  const uncertainty = typeof stated === 'number' ? BigInt(stated) : null;
-  const number = reader.uint('number');
-  return reader.array('values', (value, path) => {
-    const day = new CborReader(partOf(value), path);
-    const at = posixOfMjd(day.int('mjd'));
-    const found = day.int64('utcMinusUtcKPs');
+function ofCircularT(leaf: number, reader: StrictRecord<'circularT'>): readonly Correction[] {
+  const uncertainty = reader.uncertainty.u;
+  const number = reader.number;
+  return reader.values.map((day) => {
+    const at = posixOfMjd(day.mjd);
+    const found = day.utcMinusUtcKPs;
     return { what: 'circularT', leaf, number, node: '', from: at, to: at, value: found, uncertainty };
   });
 }
 
-const ofCommonView = (leaf: number, reader: CborReader): Correction => ({
+const ofCommonView = (leaf: number, reader: StrictRecord<'commonView'>): Correction => ({
   what: 'commonView',
   leaf,
   number: 0,
-  node: reader.text('of'),
-  from: reader.int64('from'),
-  to: reader.int64('to'),
+  node: reader.of,
+  from: reader.from,
+  to: reader.to,
   // The record says NICT − own.
-  value: -reader.int64('nictMinusOwnPs'),
-  uncertainty: reader.int64('spreadPs'),
+  value: -reader.nictMinusOwnPs,
+  uncertainty: reader.spreadPs,
 });
-
-const partOf = (value: CborValue): CborMap => (isMap(value) ? value : new Map());

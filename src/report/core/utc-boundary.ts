@@ -1,7 +1,6 @@
-import { integerOf } from '../../verify/log/audit-records.js';
-import type { CborMap, CborValue } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
+import type { CborMap } from '../../base/cbor.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
+import { fieldsOf, type TolerantRecord } from '../../authority/records/index.js';
 
 /** Records with the reading of a clock in them. */
 export const clockTypes = ['clockTransition', 'leapCheck'] as const;
@@ -40,10 +39,11 @@ export class UtcBoundary {
 
   /** @param record of one of `clockTypes`, in the order of the log */
   add(record: CborMap): void {
-    const node = record.get('node');
-    const said = readingIn(record.get('clock'));
-    if (this.#isClosed || typeof node !== 'string' || said === null) return;
-    if ((integerOf(record.get('time')) ?? 0n) < this.since) return;
+    // Both of the `clockTypes` declare these fields alike.
+    const { node, clock, time = 0n } = fieldsOf('leapCheck', record);
+    const said = readingIn(clock);
+    if (this.#isClosed || node === undefined || said === null) return;
+    if (time < this.since) return;
     const at = (said.best - BigInt(said.offset) * NS_PER_S) / NS_PER_S;
     // In an inserted second, the old offset already counts to midnight. Without one, most clocks speak in the first second of the day.
     if (at < this.posix || (at === this.posix && said.isNearLeap)) return;
@@ -67,13 +67,13 @@ export class UtcBoundary {
 }
 
 function readingIn(
-  clock: CborValue | undefined,
+  clock: TolerantRecord<'leapCheck'>['clock'],
 ): { readonly best: bigint; readonly offset: number; readonly isNearLeap: boolean } | null {
-  if (clock === undefined || !isMap(clock)) return null;
-  const [earliest, best, latest] = ['earliest', 'best', 'latest'].map((key) => integerOf(clock.get(key)));
-  const offset = clock.get('taiMinusUtc');
-  if (earliest == null || best == null || latest == null || typeof offset !== 'number') return null;
+  if (clock === undefined) return null;
+  const { earliest, best, latest, taiMinusUtc: offset } = clock;
+  if (earliest === undefined || best === undefined || latest === undefined || offset === undefined)
+    return null;
   return earliest <= -UNKNOWN || latest >= UNKNOWN
     ? null
-    : { best, offset, isNearLeap: clock.get('leap') === 'inProgress' };
+    : { best, offset, isNearLeap: clock.leap === 'inProgress' };
 }

@@ -15,6 +15,7 @@ import { notTheirs, type Asker } from './asker.js';
 import type { NodeDoors } from '../backend.js';
 import { proofAsked } from './log-service.js';
 import { trendAsked } from './trend.js';
+import { commonOf } from '../../authority/records/index.js';
 
 type Doors = Pick<NodeDoors, 'log' | 'history'>;
 
@@ -34,8 +35,8 @@ export const SEARCHED = 1 << 22;
 /** The device of which a leaf is evidence; null for any other leaf. */
 function deviceIn(leaf: Uint8Array | undefined): string | null {
   const record = leaf === undefined ? null : recordOf(leaf);
-  const device = record?.get('device');
-  return evidenceTypes.includes(record?.get('type')) && typeof device === 'string' ? device : null;
+  const { type, device = null } = commonOf(record);
+  return evidenceTypes.includes(type) ? device : null;
 }
 
 function requireOwnPeriod(

@@ -24,6 +24,7 @@ import { checkpointAsked } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { deliveriesTo } from './deliveries.js';
 import type { Turns } from '../fair-queue.js';
+import { recordAs } from '../../authority/records/index.js';
 
 export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns) {
   const { admin, log, register } = doors;
@@ -175,9 +176,9 @@ function requireSelf(named: string, { subscriber }: Asker): void {
 async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Asker): Promise<boolean> {
   const [leaf] = index < log.size() ? await log.entries(index, 1) : [];
   const record = leaf === undefined ? null : recordOf(leaf);
-  if (record?.get('type') !== 'notice') return false;
-  const named = record.get('subscribers');
-  return named === undefined || (Array.isArray(named) && named.includes(subscriber));
+  const notice = recordAs('notice', record);
+  if (notice === null) return false;
+  return !notice.has('subscribers') || notice.subscribers?.includes(subscriber) === true;
 }
 
 /** Their names, by hexadecimal hash. What is closed was replaced, is over, or was a mistake. */

@@ -4,7 +4,6 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import type { CborObject } from '../../base/cbor.js';
 import { asText, type CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 
@@ -118,9 +117,9 @@ const overlaps = (period: DoubtPeriod, time: TaiInterval): boolean =>
 /** Bounds what a reader accepts. A cluster has at most 4,096 devices, and a key may serve all of them. */
 const MAX_DEVICES_OF_DOUBT = 1 << 16;
 
-const periodBody = ({ since, until }: DoubtPeriod): CborObject => ({ since: since ?? undefined, until });
+const periodBody = ({ since, until }: DoubtPeriod) => ({ since: since ?? undefined, until });
 
-export const doubtBody = (doubt: Doubt): CborObject => ({
+export const doubtBody = (doubt: Doubt) => ({
   id: doubt.id,
   cause: doubt.cause,
   devices: doubt.devices.length === 0 ? undefined : doubt.devices,

@@ -10,7 +10,7 @@
 
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { bytesOf, concat } from '../../base/bytes.js';
-import { encode, type CborObject } from '../../base/cbor.js';
+import { encode } from '../../base/cbor.js';
 import { decodeMap, type CborReader } from '../../base/cbor-reader.js';
 import { nodesOf, type CheckpointPolicy } from '../log/checkpoint-policy.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
@@ -70,7 +70,9 @@ export function decodeRecoveryOrder(statement: Uint8Array): OrderHead & { readon
 /** What members sign. */
 export const recoveryToBeSigned = (statement: Uint8Array): Uint8Array => concat([domain, statement]);
 
-export const signaturesBody = (signatures: readonly MemberSignature[]): readonly CborObject[] =>
+export const signaturesBody = (
+  signatures: readonly MemberSignature[],
+): readonly Pick<MemberSignature, 'node' | 'signature'>[] =>
   signatures.map(({ node, signature }) => ({ node, signature }));
 
 /** @throws CborError */

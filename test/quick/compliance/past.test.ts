@@ -47,7 +47,7 @@ test('the newest record that is meant is found among the last few, or further ba
   const after = (others: number) =>
     settled(
       [...Array<string>(200).fill('meant'), ...Array<string>(others).fill('other')],
-      (past) => past.newestWhere({}, 128, ({ fields }) => fields.text('device') === 'meant')?.leaf,
+      (past) => past.newestWhere({}, 128, ({ fields }) => fields('measurement').device === 'meant')?.leaf,
     );
   t.like(after(3), { answer: 199, read: 4 });
   t.is(after(127).answer, 199);

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { encodeRecord, type RecordFields, type RecordType } from '../../../src/authority/records.js';
+import { encodeRecord, type RecordType } from '../../../src/authority/records.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { deriveReport } from '../../../src/report/derive.js';
 import { scannedLog } from '../../../src/report/scan.js';
@@ -15,7 +15,7 @@ import { isOneSentence, taactl } from '../../support/taactl/run.js';
 
 const month = parseMonth('2026-11') ?? 0;
 
-const record = (type: RecordType, node: string, fields: RecordFields): Uint8Array =>
+const record = (type: RecordType, node: string, fields: object): Uint8Array =>
   encodeRecord({ type, time: at('2026-12-20'), index: 9, node, rnd: new Uint8Array(16) }, fields);
 
 /** @param isRight whether the node that made the report put its real hash on record */

@@ -7,7 +7,7 @@ import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { doubtSentences } from '../../../../src/verify/answer/findings-words.js';
 import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
-import { integerOf, readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
 import { decodeBracket, type Bracket } from '../../../../src/verify/moment/bracket.js';
 import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
 import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/verify/doubts/file.js';
@@ -21,6 +21,7 @@ import { asFormat, readEvidenceFile, statementIn } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { subjectOf } from '../../../../src/operator/units.js';
+import { commonOf } from '../../../../src/authority/records/index.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;
@@ -100,7 +101,7 @@ function listedBracket({ checkpoint, receipts, records, units, doubts }: Bracket
 }
 
 function listedRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
-  const time = integerOf(recordOf(leaf)?.get('time'));
+  const time = commonOf(recordOf(leaf)).time ?? null;
   const [measured, restriction] = [readMeasurementRecord(leaf), readRestriction(leaf, index)];
   const summary = measured
     ? `audit ${measured.sequence} of ${measured.device}, verdict ${measured.judgement.verdict}`

@@ -1,6 +1,5 @@
 /** What the log shows of the clocks of the TAA, and of those that it audits. */
 
-import { isMap } from '../../../base/cbor-reader.js';
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
 import type { DeviceFacts } from '../cluster-facts.js';
 import {
@@ -34,7 +33,7 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
   const record = past.newestWhere(
     { type: 'clockComparison', node: id },
     COMPARISONS,
-    ({ fields }) => fields.text('role') === 'reference',
+    ({ fields }) => fields('clockComparison').role === 'reference',
   );
   if (record === undefined || now - record.time > HOUR_S)
     return [
@@ -42,8 +41,8 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
         remedy,
       }),
     ];
-  const { fields } = record;
-  const state = fields.text('state');
+  const fields = record.fields('clockComparison');
+  const { state } = fields;
   // A comparison may agree while the clock is latched by an earlier fault.
   if (state !== 'synchronised' && state !== 'holdover')
     return [
@@ -52,8 +51,8 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
         remedy,
       }),
     ];
-  const stated = `${fields.text('source')} = ${millisecondsOf(fields.int64('offset'))} ± ${millisecondsOf(fields.int64('uncertainty'))}`;
-  const colour = levels[fields.text('level')] ?? 'red';
+  const stated = `${fields.source} = ${millisecondsOf(fields.offset)} ± ${millisecondsOf(fields.uncertainty)}`;
+  const colour = levels[fields.level] ?? 'red';
   return [finding(colour, `TAA clock − ${stated}`, `TAA 時計 − ${stated}`, { records: [record], remedy })];
 });
 
@@ -115,8 +114,7 @@ const WHILE_TIME_STANDS = 1_024;
  * cluster last ran. Such a check is dated by the first comparison after which cluster time has moved.
  */
 function timeOfCheck({ past, now }: Scene, { leaf, time, fields }: PastRecord): number {
-  const clock = fields.value('clock');
-  const knewTime = isMap(clock) && Number(clock.get('best')) > 0;
+  const knewTime = fields('leapCheck').clock.best > 0n;
   if (now - time <= 2 * DAY_S || (knewTime && time > 0)) return time;
   return (
     past.firstWhere({ type: 'clockComparison' }, leaf, WHILE_TIME_STANDS, (next) => next.time > time)?.time ??
@@ -138,10 +136,10 @@ export const leapSecondsChecked = ofEachNode((scene, { id }) => {
       }),
     ];
   const { fields } = record;
-  if (fields.text('phase') === 'doubtful')
+  if (fields('leapCheck').phase === 'doubtful')
     return [red('a midnight passed in doubt', 'うるう秒の有無が不明のまま月末を過ぎました', look)];
   const more = { ...look, remedy: ['taactl clock leap approve --file LEAP_SECONDS_LIST --source TEXT'] };
-  if (fields.value('approved') === false)
+  if (fields('leapCheck').approved === false)
     return [
       red(
         'its list of leap seconds is not the approved one',
@@ -149,7 +147,7 @@ export const leapSecondsChecked = ofEachNode((scene, { id }) => {
         more,
       ),
     ];
-  const left = fields.int('daysLeft');
+  const left = fields('leapCheck').daysLeft;
   const end = dateOf(checked + left * DAY_S);
   const [en, ja] = now > 0 ? [`on ${end}`, `${end} `] : [`in ${left} days`, `${left} 日後`];
   const colour = left < 0 ? 'red' : left < 30 ? 'amber' : 'green';
@@ -218,7 +216,7 @@ const ACKNOWLEDGEMENTS = 8_192;
 export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const last = new Map<string, PastRecord>();
   for (const record of past.records({ type: 'stopAcknowledgement' }, ACKNOWLEDGEMENTS).toReversed())
-    last.set(record.fields.text('device'), record);
+    last.set(record.fields('measurement').device, record);
   const olderThan = (age: number): readonly string[] =>
     facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
   const drill = (ids: readonly string[]) => ({
@@ -252,9 +250,8 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   ];
 });
 
-function verdictOf({ fields }: PastRecord): unknown {
-  const judgement = fields.value('judgement');
-  return isMap(judgement) ? judgement.get('verdict') : undefined;
+function verdictOf({ fields }: PastRecord): string {
+  return fields('measurement').judgement.verdict;
 }
 
 /** Both times were rounded to the second. */

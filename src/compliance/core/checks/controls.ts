@@ -126,7 +126,7 @@ export const logTamperEvident: Check = (scene) => {
     types.map((type) => past.newest({ type })),
   );
   if (doubt !== undefined && explainedAfter(scene, doubt.leaf).length === 0) {
-    const what = `${doubt.fields.text('type')}, ${dateOf(doubt.time)}`;
+    const what = `${doubt.reader.text('type')}, ${dateOf(doubt.time)}`;
     const remedy = ['taactl audit verify', ...explaining()];
     return [
       red(`nodes disagreed about the log (${what})`, `ノード間でログが食い違いました（${what}）`, {
@@ -181,20 +181,20 @@ const BACKUP_AGE = { amber: 7 * DAY_S, red: 14 * DAY_S };
 /** A node may write to its own volume every night, and to another one every week. */
 const BACKUPS = 32;
 
-const until = ({ fields }: PastRecord): number => secondsOf(fields.int64('until'));
+const until = ({ fields }: PastRecord): number => secondsOf(fields('backupMade').until);
 
 function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
   const isRecent = (record: PastRecord): boolean => until(newest) - until(record) <= BACKUP_AGE.amber;
   const elsewhere = scene.facts.members
     .flatMap(({ id }) => scene.past.records({ type: 'backupMade', node: id }, BACKUPS))
-    .find((record) => record.fields.optionalBool('sharesVolume') === false && isRecent(record));
+    .find((record) => record.fields('backupMade').sharesVolume === false && isRecent(record));
   if (elsewhere !== undefined)
     return green(
       'a recent backup lies on another volume than the data of its node',
       '最近のバックアップがノードのデータとは別のボリュームにあります',
       { records: [elsewhere] },
     );
-  if (!newest.fields.has('sharesVolume'))
+  if (!newest.fields('backupMade').has('sharesVolume'))
     return withoutSafeguards(
       scene,
       'whether a backup lies on another volume than its node',
@@ -235,7 +235,7 @@ export const backedUp = sinceVersion6((scene) => {
     ...votersOf(scene).map(({ id, site }) => {
       const record = lastOfNode(id);
       const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };
-      return record?.fields.bool('keysCopied') === true
+      return record?.fields('backupMade').keysCopied === true
         ? green(
             `${id}: an encrypted copy of its keys was made`,
             `${id}：鍵の暗号化コピーを作成済みです`,

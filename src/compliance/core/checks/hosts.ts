@@ -42,16 +42,16 @@ export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node
   const compared = past.newestWhere(
     { type: 'commonView' },
     COMMON_VIEWS,
-    ({ fields }) => fields.text('of') === node,
+    ({ fields }) => fields('commonView').of === node,
   );
   const isReceiver = others.every(({ address }) => address.startsWith('chronyd '));
   // The tracks date a comparison: old files can be imported at any time.
   if (
     isReceiver &&
     compared !== undefined &&
-    now - Number(compared.fields.int64('to')) <= COMMON_VIEW_LASTS
+    now - Number(compared.fields('commonView').to) <= COMMON_VIEW_LASTS
   ) {
-    const offsetNs = compared.fields.int64('nictMinusOwnPs') / 1000n;
+    const offsetNs = compared.fields('commonView').nictMinusOwnPs / 1000n;
     if ((offsetNs < 0n ? -offsetNs : offsetNs) > facts.policy.taaStop)
       return red(
         `by common view, its reference (${addresses}) differs from UTC(NICT) by more than the stated accuracy`,

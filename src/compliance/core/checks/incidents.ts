@@ -62,10 +62,10 @@ const causedBy = (scene: Scene, { leaf }: PastRecord): EntryHistory | undefined 
 
 /** Keys that were refused for a device as stolen, but never reported with `taactl key compromise`, which opens the incident. */
 function unreportedDeviceKeys({ past }: Scene, reported: readonly PastRecord[]): readonly Finding[] {
-  const known = new Set(reported.map(({ fields }) => hexOf(fields.bytes('spki'))));
+  const known = new Set(reported.map(({ fields }) => hexOf(fields('keyCompromised').spki)));
   return past.records({ type: 'credential' }, EVENTS).flatMap((record) => {
-    if (record.fields.text('change') !== 'compromised') return [];
-    const spki = record.fields.bytes('spki');
+    if (record.fields('credential').change !== 'compromised') return [];
+    const spki = record.fields('credential').spki;
     if (known.has(hexOf(spki))) return [];
     known.add(hexOf(spki));
     const date = dateOf(record.time);
@@ -178,7 +178,7 @@ const doubtsKnown = sinceVersion6(({ facts, past }) => {
     ];
   }
   const root = past.newest({ type: 'doubtRoot' });
-  if (root?.fields.bool('complete') !== false) return [];
+  if (root?.fields('doubtRoot').complete !== false) return [];
   return [
     amber(
       `it is unknown which certificates from before version ${DOUBTS_VERSION} are in doubt`,

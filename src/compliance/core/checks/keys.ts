@@ -110,11 +110,13 @@ const newestOf = (events: readonly (KeyEvent | undefined)[]): KeyEvent | undefin
 const membershipOrder = ({ past }: Scene, orders: readonly string[]): PastRecord | undefined =>
   past
     .records({ type: 'membershipOrder' }, ORDERS)
-    .find(({ fields }) => orders.includes(fields.text('order')));
+    .find(({ fields }) => orders.includes(fields('membershipOrder').order));
 
 /** Each replacement both brings a key and ends one. That of a TLS key takes no order; only daily reports show it. */
 const replacements = (scene: Scene): readonly (KeyEvent | undefined)[] => [
-  scene.past.records({ type: 'issuerRenewed' }, ORDERS).find(({ fields }) => fields.has('replaces')),
+  scene.past
+    .records({ type: 'issuerRenewed' }, ORDERS)
+    .find(({ fields }) => fields('issuerRenewed').has('replaces')),
   ...newestReports(scene).map(({ report }) => {
     const changed = report.safeguards?.tlsKey.changed;
     return changed && { leaf: changed.after, time: changed.at };
@@ -146,7 +148,7 @@ export const endedKeysDestroyed = sinceVersion6((scene) => {
     past.newest({ type: 'keyCompromised' }),
     ...replacements(scene),
     membershipOrder(scene, ['removeNode', 'replaceNode']),
-    past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields.text('act') === 'rotated'),
+    past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields('person').act === 'rotated'),
   ]);
   // The register does not remember much longer what was done about it.
   if (last === undefined || now - last.time > YEAR)

@@ -21,7 +21,7 @@ export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
   facts.members.flatMap((member) =>
     past
       .records({ type: 'nodeReport', node: member.id }, 1)
-      .map((record) => ({ member, record, report: readNodeReport(record.fields) })),
+      .map((record) => ({ member, record, report: readNodeReport(record.reader) })),
   );
 
 /** Nothing is concluded from a report that is too old. */
@@ -35,7 +35,7 @@ export const byReport = (
         const more = { records: [record], remedy: [REPORT_NOW] };
         return [red('no daily report in the last two days', '直近 2 日間の日次報告がありません', more)];
       }
-      return [check(readNodeReport(record.fields), scene, id)].flat().map((found) => ({
+      return [check(readNodeReport(record.reader), scene, id)].flat().map((found) => ({
         ...found,
         basis: found.basis ?? 'observed',
         records: [record.leaf, ...found.records],

@@ -3,7 +3,6 @@
  * made before its subscriber had a contact.
  */
 
-import { asText } from '../../../base/cbor-reader.js';
 import { readDeliveryResult, type DeliveryResult } from '../../../history/deliveries.js';
 import { EVERYBODY } from '../../../register/entry.js';
 import { subscribersOf } from '../cluster-facts.js';
@@ -53,7 +52,7 @@ export function deliveryAttempts({ facts, past }: Scene): Attempts {
     new Map<string, DeliveryResult>(),
   ];
   for (const record of records)
-    for (const result of record.fields.maps('results', readDeliveryResult)) {
+    for (const result of record.reader.maps('results', readDeliveryResult)) {
       const { notice, subscriber, contact, outcome } = result;
       if (outcome === 'delivered') delivered.set(deliveryKey(notice, subscriber), record);
       if (outcome === 'refused') refused.add(deliveryKey(notice, subscriber));
@@ -71,7 +70,9 @@ export function deliveryAttempts({ facts, past }: Scene): Attempts {
 /** By subscriber, the leaf at which its first device was registered; 0 if that is too long ago. Earlier notices were not for it. */
 function arrivals({ facts, past }: Scene): ReadonlyMap<string, number> {
   const leaves = new Map(
-    past.records({ type: 'registration' }, RECORDS).map(({ fields, leaf }) => [fields.text('device'), leaf]),
+    past
+      .records({ type: 'registration' }, RECORDS)
+      .map(({ fields, leaf }) => [fields('registration').device, leaf]),
   );
   const first = new Map<string, number>();
   for (const { id, subscriber } of facts.devices)
@@ -89,8 +90,7 @@ function undelivered(
   for (const notice of scene.past.records({ type: 'notice' }, RECORDS).toReversed()) {
     const { leaf, time, fields } = notice;
     if (leaf < start || scene.now - time > YEAR) continue;
-    for (const id of fields.optionalArray('subscribers', (value, path) => asText(value, {}, path)) ??
-      since.keys())
+    for (const id of fields('notice').subscribers ?? since.keys())
       if (leaf > (since.get(id) ?? Infinity) && !delivered.has(deliveryKey(leaf, id)))
         lacking.get(id)?.push(notice);
   }

@@ -132,7 +132,7 @@ export const reportsDelivered = sinceVersion6((scene) => {
 /** Those with a device that was registered before then. One that is not among the latest registrations is taken to be. */
 function subscribersBefore({ facts, past }: Scene, time: number): readonly string[] {
   const later = past.records({ type: 'registration' }, LATEST).filter((record) => record.time >= time);
-  const young = new Set(later.map(({ fields }) => fields.text('device')));
+  const young = new Set(later.map(({ fields }) => fields('registration').device));
   return subscribersOf({ ...facts, devices: facts.devices.filter(({ id }) => !young.has(id)) });
 }
 
@@ -142,7 +142,7 @@ function confirmedReports({ facts, past }: Scene, month: string): ReadonlyMap<st
   const records = past.records({ type }, LATEST + 3 * subscribersOf(facts).length);
   return new Map(
     records
-      .filter(({ fields }) => fields.text('month') === month)
-      .map((record) => [record.fields.text('subscriber'), record]),
+      .filter(({ fields }) => fields('reportConfirmed').month === month)
+      .map((record) => [record.fields('reportConfirmed').subscriber, record]),
   );
 }

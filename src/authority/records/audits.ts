@@ -1,0 +1,99 @@
+/** The records of an audit: measurement, confirmation, and then certificate or voiding. */
+
+import { referenceAnomalies } from '../../time/types.js';
+import { clockConditions, clockFields, clockState, peerRounds } from './clocks.js';
+import { device, evidence, run, session } from './declaration.js';
+import { array, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+
+export const auditPolicy = {
+  limit: int64('The largest difference from UTC(NICT) that passes, in ns.'),
+  interval: int64('The time between audits, in ns.'),
+  maxDelay: int64('The longest round trip that allows a verdict, in ns.'),
+  certificateLife: int64('How long a certificate is valid, in ns.'),
+  lease: int64('How long the device may issue after an audit that it passed, in ns.'),
+  voidAfter: int64('The time after which a measurement without a certificate is voided, in ns.'),
+};
+
+export const auditOverrides = {
+  limit: optional(auditPolicy.limit),
+  interval: optional(auditPolicy.interval),
+  maxDelay: optional(auditPolicy.maxDelay),
+  certificateLife: optional(auditPolicy.certificateLife),
+  lease: optional(auditPolicy.lease),
+  voidAfter: optional(auditPolicy.voidAfter),
+};
+
+export const policyTerms = {
+  policyOid: text('The dotted object identifier of the policy that certificates name.'),
+  sourceOid: text('The dotted object identifier of the time source; it may be empty.'),
+  sourceName: text('The name of the time source.'),
+};
+
+const sequence = uint('The number of the device’s audit, from 1. Only a recovery leaves a gap.');
+const audit = { device, sequence, measurement: uint('The leaf of the `measurement`.') };
+
+export const auditRecords = {
+  measurement: evidence(5, 'A clock was measured: the facts, the policy in force, and the judgement.', {
+    device,
+    sequence,
+    session,
+    request: uint('The number of the request within the session.'),
+    samples: array(
+      array(
+        int64(
+          'For each probe `[t1, t2, t3, t4]` in TAI ns: sent by the node, received and answered by the device, received by the node.',
+        ),
+      ),
+    ),
+    timescale: oneOf(['tai', 'utc'], 'The timescale in which the device says that it answered.'),
+    taaLow: int64('The lower bound of TAA − UTC(NICT) during the measurement, in ns.'),
+    taaHigh: int64('The upper bound of TAA − UTC(NICT) during the measurement, in ns.'),
+    clockState,
+    clockEpoch: clockFields.epoch,
+    clockSamples: clockFields.samples,
+    ...clockConditions,
+    anomaly: optional(oneOf(referenceAnomalies, 'Whether monitor sources contradicted the reference.')),
+    peerRounds,
+    run,
+    seed: optional(bytes('16 bytes from which the nonces of the probes derive.')),
+    clientStatement: bytes('The readings, exactly as the device signed them.'),
+    clientSignature: bytes('The device’s signature of `clientStatement`.'),
+    policy: map('The audit policy in force for the device.', auditPolicy),
+    policyVersion: uint('The version of the cluster’s policy.'),
+    terms: map('The terms that the certificate states.', policyTerms),
+    judgement: map('The result, from the sample with the shortest round trip.', {
+      verdict: oneOf(['pass', 'fail', 'inconclusive'], 'The verdict.'),
+      reason: text('Why the verdict is inconclusive; empty otherwise.'),
+      tsaLow: int64('The lower bound of TSA − TAA, in ns.'),
+      tsaHigh: int64('The upper bound of TSA − TAA, in ns.'),
+      delay: int64('The round trip of the sample, in ns.'),
+      low: int64('The lower bound of TSA − UTC(NICT), in ns.'),
+      high: int64('The upper bound of TSA − UTC(NICT), in ns.'),
+    }),
+    restrictions: optional(uint('The device’s last `restriction` before the audit, or 0.'), 6),
+    lastFailure: optional(uint('The `sequence` of the device’s last failed audit, if there is one.'), 6),
+    units: optional(bytes('The `details` of the device’s last `units` record, if it has units.'), 6),
+  }),
+  confirmation: evidence(
+    5,
+    'A later clock sample, or rounds among the peers, confirmed the clock that measured.',
+    {
+      ...audit,
+      run,
+      epoch: clockFields.epoch,
+      samples: clockFields.samples,
+      peerRounds,
+      by: oneOf(['peers', 'reference'], 'What confirmed the clock.'),
+    },
+  ),
+  certificate: evidence(5, 'The certificate over a measurement was issued.', {
+    ...audit,
+    der: bytes('The certificate, as CMS SignedData in DER.'),
+  }),
+  voided: evidence(5, 'A measurement was given up before it was certified, and why.', {
+    ...audit,
+    measuredBy: text('The node that measured.'),
+    stage: text('How far the audit had come: `measured` or `confirmed`.'),
+    reason: text('The error reason for which the audit was given up.'),
+  }),
+};

@@ -1,0 +1,152 @@
+/** The records of the nodes' clocks, of leap seconds, and of corrections that become known later. */
+
+import { clockStates, leapStates, peerVerdicts } from '../../time/types.js';
+import { leapPhases } from '../commands/node-commands.js';
+import { delayFields, detail, evidence, operation, ordered, reason } from './declaration.js';
+import { array, bool, bytes, int, int64, map, nullable, oneOf, optional, text, uint } from './fields.js';
+
+export const clockState = oneOf(clockStates, 'The state of the node’s clock.');
+export const peerRounds = uint('In how many rounds a majority had agreed with the clock so far.');
+
+export const clockConditions = {
+  rhoPpb: uint('The assumed bound on the oscillator’s rate error, in parts per billion.'),
+  taiMinusUtc: int('TAI − UTC, in seconds.'),
+  leap: oneOf(leapStates, 'What the clock knew about a leap second.'),
+  unmonitored: bool('True if no monitor source checked the reference.'),
+  peers: oneOf(peerVerdicts, 'What a majority of the nodes said about the clock.'),
+};
+
+export const clockFields = {
+  earliest: int64('The earliest possible true time, in TAI ns.'),
+  best: int64('The best estimate of the time, in TAI ns.'),
+  latest: int64('The latest possible true time, in TAI ns.'),
+  epoch: uint('The epoch of the clock, which grows by one at every disruption.'),
+  samples: uint('How many samples of the reference the clock had accepted.'),
+  ...clockConditions,
+};
+
+const clock = map('A reading of the node’s clock when it noticed the event.', clockFields);
+const source = text('The name of the time source; empty if no single source is meant.');
+const change = int('The leap second: 1 if it is inserted, −1 if it is left out, and 0 if there is none.');
+const digest = bytes('The SHA-256 hash of the file.');
+
+const receiver = map('A CGGTTS file: `own` is that of the site, and `nict` that of NICT.', {
+  version: text('The version of the CGGTTS format.'),
+  laboratory: text('The header line `LAB`.'),
+  reference: text('The header line `REF`.'),
+  receiver: text('The header line `RCVR`.'),
+  incomplete: uint('How many tracks were left out because they are short or lack a value.'),
+  wrongChecksum: uint('How many tracks were left out because their checksum is wrong.'),
+  headerChecksum: optional(text('The result of checking the checksum of the header.'), 6),
+  wrongLines: optional(array(uint('The first lines with a wrong checksum, counted from 1.')), 6),
+  digest,
+});
+
+export const clockRecords = {
+  clockComparison: evidence(5, 'TAA clock − source, as measured, with its uncertainty.', {
+    source,
+    address: text('The network address of the source.'),
+    role: oneOf(['reference', 'monitor'], 'Whether the clock follows the source or is only checked by it.'),
+    authenticated: bool('True if the answer of the source was authenticated.'),
+    offset: int64('TAA − source, in ns.'),
+    uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
+    delay: int64('The round trip, in ns.'),
+    state: clockState,
+    sample: uint('The number of the sample.'),
+    halfWidth: optional(int64('The bound on the error of the served time, in ns, if the time was known.')),
+    level: oneOf(['ok', 'alarm', 'stop'], 'Whether `taaAlarm` or `taaStop` of the policy was exceeded.'),
+  }),
+  clockTransition: operation(5, 'A node’s clock changed its state.', {
+    from: oneOf(clockStates, 'The previous state.'),
+    to: oneOf(clockStates, 'The new state.'),
+    reason: optional(text('The code of the cause, if the clock itself reported the change.')),
+    detail: optional(detail),
+    clock,
+    ...delayFields,
+  }),
+  clockRelease: ordered(5, 'An operator released a node’s clock: which latch, and why.', {
+    clock: text('The node whose clock is released.'),
+    what: text('What is released: `latch`, `highWater` or `leap`.'),
+    reason,
+  }),
+  clockAnomaly: operation(5, 'Something about a clock or its sources was not as it should be.', {
+    code: text('The code of the anomaly.'),
+    source,
+    detail,
+    ...delayFields,
+  }),
+  leapTable: ordered(5, 'A leap-second table was approved; the file is the detached body.', {
+    details: bytes('The salted hash of the file `leap-seconds.list`.'),
+    source: text('Where the signer got the file.'),
+    hash: text('The hash that the file states for its own contents.'),
+    updated: int64('When the table was last updated, in POSIX seconds.'),
+    expires: int64('When the table expires, in POSIX seconds.'),
+    taiMinusUtc: int('TAI − UTC after the last entry of the table, in seconds.'),
+  }),
+  leapEntry: ordered(5, 'An operator entered what was announced about the end of a month.', {
+    midnight: int64('The 00:00:00 UTC that ends the month, in POSIX seconds.'),
+    change,
+    reference: text('The announcement on which the entry rests.'),
+  }),
+  leapCheck: evidence(
+    5,
+    'A node’s daily check, preset or execution of a leap second, or a midnight that passed in doubt.',
+    {
+      phase: oneOf(leapPhases, 'The step that the clock took.'),
+      midnight: int64('The 00:00:00 UTC after the possible leap second, in TAI ns.'),
+      change,
+      list: text('What the leap-second table says about that midnight.'),
+      indicator: text('What the leap indicator of the reference says about it.'),
+      operator: text('What the `leapEntry` of an operator says about it.'),
+      table: text('The `hash` of the table that the node uses.'),
+      daysLeft: int('The days until that table expires; negative afterwards.'),
+      approved: nullable(bool('Whether that table is the approved one; null if none was approved.')),
+      clock,
+    },
+  ),
+  commonView: ordered(
+    5,
+    'NICT − own reference by GNSS common view, known after the fact; the files are the detached body.',
+    {
+      of: text('The member whose site was compared.'),
+      details: bytes('The salted hash of the map `{own, nict}` of the two files.'),
+      signal: optional(text('The satellite system and code of the compared tracks, such as `G L3P`.'), 6),
+      count: uint('How many tracks both receivers saw.'),
+      satellites: uint('How many different satellites those tracks have.'),
+      epochs: uint('How many different start times those tracks have.'),
+      from: int64('The start of the first common track, in POSIX seconds.'),
+      to: int64('The start of the last common track, in POSIX seconds.'),
+      nictMinusOwnPs: int64('The mean of NICT’s reference − the site’s reference, in ps.'),
+      spreadPs: int64('The sample standard deviation of one difference, in ps.'),
+      own: receiver,
+      nict: receiver,
+    },
+  ),
+  circularT: ordered(
+    5,
+    'UTC − UTC(NICT) from a BIPM Circular T, known after the fact; the file is the detached body.',
+    {
+      details: bytes('The salted hash of the file.'),
+      number: uint('The number of the circular.'),
+      laboratory: text('The laboratory whose values were read, which is `NICT`.'),
+      values: array(
+        map('The values at 0h UTC of each listed day.', {
+          mjd: int('The day, as a Modified Julian Date.'),
+          utcMinusUtcKPs: int64('UTC − UTC(NICT), in ps.'),
+        }),
+      ),
+      uncertainty: map('The uncertainties that the circular states; null where it states none.', {
+        uA: nullable(int64('The statistical uncertainty, in ps.')),
+        uB: nullable(int64('The systematic uncertainty, in ps.')),
+        u: nullable(int64('The combined uncertainty, in ps.')),
+      }),
+      taiMinusUtc: array(
+        map('The values of TAI − UTC that the circular states.', {
+          from: text('The day on which the value came into force, as `YYYY-MM-DD`.'),
+          seconds: int('TAI − UTC, in seconds.'),
+        }),
+      ),
+      digest,
+    },
+  ),
+};

@@ -1,0 +1,109 @@
+/** The records of audited devices: their registration, keys, sessions and stops. */
+
+import { auditOverrides } from './audits.js';
+import {
+  access,
+  acknowledgement,
+  delayFields,
+  detachableStatement,
+  device,
+  evidence,
+  optionalOrderFields,
+  ordered,
+  orderFields,
+  reason,
+  remoteAddress,
+  session,
+  spki,
+  subscriber,
+} from './declaration.js';
+import { array, bool, bytes, int64, map, nullable, oneOf, optional, text, uint } from './fields.js';
+
+const policy = map(
+  'The values in which the device’s audit policy differs from that of the cluster.',
+  auditOverrides,
+);
+const restriction = optional(uint('The number of this restriction or release of the device, from 1.'), 6);
+const service = optional(
+  uint('The leaf of the order that interrupted the service, if that is the cause.'),
+  6,
+);
+const recovery = optional(uint('The leaf of the `recovery`, if the stop is a hold after it.'), 7);
+
+export const deviceRecords = {
+  registration: evidence(5, 'A device was registered; names and contacts are in the detached body.', {
+    device,
+    subscriber,
+    spki,
+    policy,
+    details: optional(bytes('The salted hash of the detached body with names and contacts.')),
+    ...orderFields,
+    ...detachableStatement,
+  }),
+  deregistration: ordered(5, 'The registration of a device that was never measured was taken back.', {
+    device,
+    reason,
+  }),
+  devicePolicy: ordered(5, 'The overrides of a device’s audit policy were replaced.', { device, policy }),
+  credential: evidence(5, 'A key of a device was added, suspended, restored, or reported as compromised.', {
+    device,
+    spki,
+    change: oneOf(
+      ['added', 'suspended', 'restored', 'compromised'],
+      'What happened to the key; `compromised` exists from version 6 on.',
+    ),
+    reason: optional(reason),
+    since: optional(nullable(int64('Since when a compromised key may be in other hands, in TAI ns.')), 6),
+    extends: optional(uint('The leaf of the order that reported the same key for another device.'), 6),
+    restriction,
+    ...optionalOrderFields,
+  }),
+  units: ordered(
+    6,
+    'The certificates of a device’s time-stamping units were replaced; they are the detached body.',
+    {
+      device,
+      replaces: optional(bytes('The previous `details`, if there were units.')),
+      details: optional(bytes('The salted hash of the certificates; absent if no unit remains.')),
+    },
+  ),
+  stopOrder: evidence(5, 'A device was ordered to stop issuing.', {
+    device,
+    reason: text('Why the device must stop.'),
+    extends: optional(uint('The leaf of the stop in force, which this record dates back.'), 6),
+    service,
+    recovery,
+    restriction,
+    ...delayFields,
+    ...optionalOrderFields,
+  }),
+  stopRelease: evidence(5, 'A stop order was lifted.', {
+    device,
+    reason: text('Why the stop was lifted.'),
+    order: uint('The leaf of the `stopOrder` that ends.'),
+    because: optional(uint('The leaf of the order that ended a hold.'), 7),
+    service,
+    recovery,
+    restriction,
+    ...optionalOrderFields,
+  }),
+  holdRelease: ordered(7, 'People confirmed the staff and ended the hold on devices after a recovery.', {
+    recoveredAt: int64('The `at` of the newest recovery.'),
+    devices: array(text('The devices whose hold ends.')),
+    staff: array(text('The sorted names of all staff who are not suspended.')),
+    reason,
+  }),
+  stopAcknowledgement: evidence(5, 'A device acknowledged a stop order; its signed statement.', {
+    device,
+    order: uint('The leaf of the `stopOrder`.'),
+    ...acknowledgement,
+  }),
+  sessionOpened: access(5, 'A device opened a session with a node.', {
+    device,
+    session,
+    software: text('The name and version that the device’s software stated.'),
+    address: remoteAddress,
+    resumed: bool('True if the cluster knew the session already.'),
+  }),
+  sessionClosed: access(5, 'A session ended.', { device, session, reason: text('Why the session ended.') }),
+};

@@ -1,0 +1,73 @@
+/** The records of replaced and compromised keys, and of the doubts that they cast on certificates. */
+
+import { evidence, ordered, reason, spki } from './declaration.js';
+import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+
+const doubt = uint('The id of the doubt, which is the leaf of the record that caused it.');
+const period = {
+  since: optional(int64('The beginning of the period, in TAI ns; absent if it has none.')),
+  until: int64('The end of the period, in TAI ns. Both ends belong to it.'),
+};
+
+export const keyRecords = {
+  issuerRenewed: ordered(6, 'A node got a new issuing certificate, for the same key or a new one.', {
+    renewed: text('The node that got the certificate.'),
+    certificate: bytes('The new issuing certificate, in DER.'),
+    replaces: optional(bytes('The SHA-256 hash of the previous public key, if the key is new.')),
+  }),
+  keyCompromised: ordered(6, 'Somebody else may have this key: it never comes back, in any role.', {
+    spki,
+    since: optional(int64('Since when the key may be in other hands, in TAI ns; absent if unknown.')),
+    reason,
+    holder: optional(text('The current member whose issuing key or TLS key it is.')),
+    issuing: optional(bool('True if it is the issuing key of `holder`.')),
+    uses: optional(
+      map('The uses of the key that the signer found in the log.', {
+        units: array(text('The devices that had a time-stamping unit with the key.')),
+        node: optional(text('The node that signed certificates with the key.')),
+        retired: optional(int64('When the last use ended, in TAI ns; absent if the key is in use.')),
+        partial: optional(bool('True if the signer could not read the whole log.')),
+      }),
+      7,
+    ),
+    unattributed: optional(bool('True if the key may have had uses that are not known.'), 7),
+  }),
+  keyDestroyed: evidence(6, 'A node destroyed its copy of a key that was replaced or compromised.', {
+    key: bytes('The SHA-256 hash of the public key.'),
+    why: oneOf(['compromised', 'replaced'], 'Why the key was retired.'),
+  }),
+  doubtCorrected: ordered(7, 'The period of a doubt was corrected; the signed order.', {
+    doubt,
+    ...period,
+    reason,
+  }),
+  doubtWithdrawn: ordered(7, 'A doubt was withdrawn; the signed order.', { doubt, reason }),
+  doubtsEntered: ordered(7, 'Doubts with earlier causes in the log were entered; the signed order.', {
+    doubts: array(
+      map('The doubts that are added.', {
+        id: doubt,
+        cause: text('The cause: `deviceKey`, `unitKey`, `nodeKey`, `clockFault` or `recovery`.'),
+        devices: optional(array(text('The devices that are affected; all if absent.'))),
+        node: optional(text('The node whose certificates are affected.')),
+        key: optional(bytes('The SHA-256 hash of the compromised public key.')),
+        ...period,
+        reported: int64('When the cause was recorded, in TAI ns.'),
+        amendment: optional(
+          map('The last correction or withdrawal of the doubt.', {
+            kind: oneOf(['corrected', 'withdrawn'], 'What the order did.'),
+            time: int64('When the order was recorded, in TAI ns.'),
+            leaf: uint('The leaf of the order.'),
+            original: map('The period that the doubt had at first.', period),
+          }),
+        ),
+      }),
+    ),
+    logSize: optional(uint('The signers state that this many first leaves cause no other doubt.')),
+  }),
+  doubtRoot: evidence(7, 'The root over all lists of doubts at this time; they are the detached body.', {
+    root: bytes('The root hash of the Merkle tree of the lists.'),
+    size: uint('The number of lists in that tree.'),
+    complete: bool('False while the log may show doubts that the lists lack.'),
+    lists: bytes('The salted hash of the detached body from which the tree follows.'),
+  }),
+};

@@ -1,0 +1,178 @@
+/** The records of the operation of nodes, and of access to them. */
+
+import {
+  access,
+  delayFields,
+  detail,
+  evidence,
+  laboratory,
+  operation,
+  remoteAddress,
+  run,
+} from './declaration.js';
+import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+
+const identity = text('The identity in the caller’s certificate.');
+const name = text('The name.');
+const address = text('The network address.');
+const version = text('The version of the software.');
+const changed = optional(
+  map('The last change of `digest`; absent if it never changed.', {
+    after: uint('The leaf of the last report with the previous digest.'),
+    at: uint('When the change was noticed, in POSIX seconds.'),
+  }),
+);
+const comparedClock = map('Another clock, compared with the node’s clock.', {
+  name,
+  difference: optional(
+    map('The result; absent if there was nothing to compare.', {
+      offset: int64('That clock − TAA, in ns.'),
+      uncertainty: int64('The true difference lies within `offset` ± this value, in ns.'),
+    }),
+  ),
+});
+
+export const nodeRecords = {
+  nodeStarted: operation(5, 'A node’s process started.', {
+    run,
+    version,
+    supports: uint('The highest state machine version that the program can apply.'),
+    ended: optional(text('How the previous process ended, if that is known.')),
+  }),
+  nodeStopping: operation(5, 'A node’s process stops as ordered.', { run }),
+  nodeReport: operation(
+    6,
+    'A node’s daily report: its files, versions, listeners, sources, keys, algorithms, and the clocks of other servers.',
+    {
+      program: map('The running program.', {
+        version,
+        node: text('The version of Node.js.'),
+        openssl: text('The version of OpenSSL.'),
+      }),
+      files: map('The installed files of the program.', {
+        count: uint('How many files there are.'),
+        digest: bytes('The SHA-256 hash of their list in the format of `sha256sum`.'),
+        changed,
+      }),
+      host: map('The machine.', {
+        system: text('The operating system.'),
+        kernel: text('The version of the kernel.'),
+        packages: array(map('The system packages that matter to the service.', { name, version })),
+        updated: optional(uint('When a package was last installed or removed, in POSIX seconds.')),
+        privileged: bool('True if the process runs as root.'),
+        confined: bool('True if the process can gain no privileges and its system calls are filtered.'),
+        otherPorts: array(uint('The TCP ports of other programs that can be reached from outside.')),
+      }),
+      listeners: array(map('The listeners of the node.', { function: text('What it serves.'), address })),
+      sources: array(
+        map('The configured time sources.', {
+          name,
+          address,
+          role: oneOf(['reference', 'monitor'], 'Whether the clock follows the source or is checked by it.'),
+          authentication: oneOf(['none', 'aes-cmac', 'nts'], 'How its answers are authenticated.'),
+        }),
+      ),
+      keys: array(
+        map('The private keys of the node.', {
+          name,
+          algorithm: text('The algorithm of the key.'),
+          encrypted: bool('True if the key is stored encrypted.'),
+          from: optional(uint('When its certificate became valid, in POSIX seconds.')),
+          until: optional(uint('When its certificate expires, in POSIX seconds.')),
+        }),
+      ),
+      algorithms: map('The cryptographic algorithms in use.', {
+        list: text('The edition of the allow-list.'),
+        tls: array(text('The TLS cipher suites.')),
+        exceptions: array(text('What is in use although the allow-list lacks it.')),
+      }),
+      hostClock: comparedClock,
+      hostFindings: array(text('The codes of what is wrong with the clock of the host.')),
+      otherClocks: array(comparedClock),
+      practice: optional(
+        map('The check of the TAA policy; absent while the register has none.', {
+          step: uint('The leaf of the last step of its entry in the register.'),
+          version: uint('The version of the document; 0 if the entry holds no complete one.'),
+          outdated: array(text('The values that it states and that are not in force.')),
+          page: oneOf(['registered', 'other', 'unreachable'], 'Which document its web address served.'),
+        }),
+      ),
+      safeguards: optional(
+        map('How the configuration protects secrets.', {
+          passphrase: optional(
+            map('The passphrase of the keys; absent if they are not encrypted.', {
+              besideKeys: bool('True if its file is on the same volume as the keys.'),
+              weak: bool('True if it is plainly easy to guess.'),
+            }),
+          ),
+          tlsKey: map('The TLS key.', { digest: bytes('The SHA-256 hash of the public key.'), changed }),
+          mail: oneOf(
+            ['unconfigured', 'tls', 'local', 'clear', 'credentialsInClear'],
+            'How the mail server is reached.',
+          ),
+          policyUrl: optional(text('Where the TAA policy is published.')),
+        }),
+        7,
+      ),
+    },
+  ),
+  backupMade: operation(6, 'A backup of a node was made, read back and verified: how far it goes.', {
+    size: uint('The size of the tree with which the backup ends.'),
+    root: bytes('The root hash of that tree.'),
+    until: int64('The cluster time at which the backup ends, in TAI ns.'),
+    documents: uint('How many documents the backup holds.'),
+    head: bytes('The SHA-256 hash of the backup’s file `head`.'),
+    keys: bool('True if the backup holds the node’s keys, encrypted.'),
+    keysCopied: bool('True if this backup or an earlier one of the node held them.'),
+    sharesVolume: optional(bool('True if the backup is on the volume of the node’s data.'), 7),
+  }),
+  diverged: operation(5, 'A node found that its own tree differs from the published one.', {
+    detail,
+    ...delayFields,
+  }),
+  stateDigest: operation(
+    5,
+    'The digest of the replicated state before this entry: what a snapshot is proven by.',
+    {
+      size: uint('The number of leaves before this entry.'),
+      state: bytes('The SHA-256 hash of the encoded state.'),
+      stateMachineVersion: uint('The state machine version in force.'),
+      term: uint('The consensus term of the entry.'),
+    },
+  ),
+  forkEvidence: evidence(5, 'Two checkpoints were seen that no one log can have.', {
+    detail,
+    evidence: bytes('The salted hash of the conflicting signed checkpoint, which is a detached body.'),
+    ...delayFields,
+  }),
+  accessDenied: access(
+    5,
+    'Someone was turned away: the first time in a minute, or how often in a past one.',
+    {
+      identity,
+      reason: text('The error reason of the denial.'),
+      count: uint('How many denials the record stands for.'),
+      address: remoteAddress,
+      summary: bool('True if the record counts the denials of a past minute that have no record.'),
+      since: optional(int64('The beginning of that minute, in TAI ns.')),
+      ...delayFields,
+    },
+  ),
+  logRead: access(
+    6,
+    'A person read what the log holds of others: the first time in an hour, or how often in a past one.',
+    {
+      identity,
+      registered: bool('False for a certificate of a person whom no order has registered.'),
+      count: uint('How many calls the record stands for.'),
+      address: remoteAddress,
+    },
+  ),
+  refused: access(5, 'A command was refused, and why.', {
+    command: text('The name of the order or node command, as far as it could be read.'),
+    reason: text('The code of the rule that refused it.'),
+  }),
+  labItem: laboratory(5, 'Opaque bytes, appended to measure the log itself.', {
+    data: bytes('The bytes that were appended.'),
+  }),
+};
