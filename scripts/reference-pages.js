@@ -1,28 +1,20 @@
 // The pages of docs/ that say what the program knows, made from its compiled tables. `npm run generate` writes them;
 // test/quick/wire/generated.test.ts fails when one is not current.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { recordsPage } from './records-page.js';
-
-const compiled = (module) => import(join(import.meta.dirname, '..', 'dist', 'src', module));
-
-const code = (text) => `\`${text}\``;
-const made = (source) => `Made from ${code(source)} by \`npm run generate\`.`;
-const table = (head, rows) =>
-  [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+import { code, compiled, made, table } from './reference-markdown.js';
+import { configuration, exitCodes, policy } from './reference-settings.js';
 
 async function errorReasons() {
   const { reasons } = await compiled('wire/reasons.js');
   const rowsOf = (wanted) =>
     Object.entries(reasons)
       .filter(([, { about }]) => about === wanted)
-      .map(([name, { retryable, meaning, remedy }]) => [
+      .map(([name, { status, retryable, meaning, remedy }]) => [
         `${code(name)}${retryable ? ' ↻' : ''}`,
+        ...(wanted === 'call' ? [code(status)] : []),
         meaning,
         remedy,
       ]);
-  // The message of an error ends with the remedy. The outcome of an audit is the reason alone.
-  const errors = rowsOf('call').map(([name, meaning]) => [name, meaning]);
   return `# Error reasons
 
 ${made('src/wire/reasons.ts')}
@@ -39,7 +31,7 @@ large, have a status only.
 
 ## Errors of a call or stream
 
-${table(['Reason', 'Meaning'], errors)}
+${table(['Reason', 'gRPC status', 'Meaning', 'Remedy'], rowsOf('call'))}
 
 \`COMMAND_REFUSED\` also names the rule that refused the command. The record \`refused\` in the audit log holds that name, and \`taactl audit
 get LEAF\` says what it means.
@@ -52,32 +44,22 @@ ${table(['Reason', 'Meaning', 'Remedy'], rowsOf('audit'))}
 `;
 }
 
-/** What the alerts and the dashboard ask for. A name may go on: `_bucket`. */
-const watched = ['prometheus/taa.rules.yml', 'grafana/taa.json']
-  .map((name) => readFileSync(join(import.meta.dirname, '..', 'deploy', name), 'utf8'))
-  .join('\n');
-
 async function metrics() {
   const { Metrics } = await compiled('host/metrics/index.js');
   const all = new Metrics().list();
-  const isWatched = ({ name }) => new RegExp(`\\b${name}(_bucket|_sum|_count)?\\b`).test(watched);
-  const rows = all.filter(isWatched).map(({ name, type, labels, help }) => {
+  const rows = all.map(({ name, type, labels, help }) => {
     const inBraces = labels.length === 0 ? '' : `{${labels.join(', ')}}`;
-    return [code(name + inBraces), type === 'histogram' ? `Histogram. ${help}` : help];
+    return [code(name + inBraces), type, help];
   });
   return `# Metrics
 
 ${made('src/host/metrics/index.ts')}
 
-The metrics listener serves these as \`/metrics\` in the text format of Prometheus, with the usual metrics of a Node.js process. Names end with
-their unit, if there is one; those with \`_total\` are counters from the start of the process, the others gauges, unless the text says
-otherwise. What is not known has no value. Labels take their values from closed lists or from the configuration, never from clients.
+The metrics listener serves these metrics at \`/metrics\` in the Prometheus text format, together with the usual metrics of a Node.js process.
+A name ends with its unit, if there is one. Counters start at zero with the process. A value that is not known is left out. Label values come
+from fixed lists or from the configuration, never from clients.
 
-## What the alerts and the dashboard watch
-
-${table(['Metric', 'Meaning'], rows)}
-
-Each node lists and explains the others: \`curl -s http://127.0.0.1:7404/metrics | grep HELP\`
+${table(['Metric', 'Type', 'Meaning'], rows)}
 `;
 }
 
@@ -141,16 +123,16 @@ ${table(['Listener', 'Roles', 'Methods'], rows)}
 
 A laboratory also serves reflection to everybody on this list; a production cluster does not.
 
-What the log says comes last:
+The node then checks the caller against the state in the log:
 
 - A client's key must be registered and not suspended.
-- A person of a subscriber must be registered, and gets only what is that subscriber's.
+- A person of a subscriber must be registered, and receives only that subscriber's data.
 - A registered person must have the registered role and key, and not be suspended (but see below).
 - \`peers\` accepts the members that the log names, each with its TLS key and its data directory. A removed member is refused for good. A node
   that was away and hears no leader also accepts a member that its log does not name *yet*, if that member shows the administrator's order
   that added it.
 
-This also holds while a stream is open: who is suspended receives nothing more, and when the certificate expires, the stream ends with
+This also holds while a stream is open: a caller who is suspended receives nothing more, and when the certificate expires, the stream ends with
 \`CERTIFICATE_EXPIRED\`. Every refusal is recorded in the audit log.
 
 The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/metrics\` to anyone who can connect: bind it to an internal interface.
@@ -160,7 +142,7 @@ The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/met
 Every node checks this when it applies the order, whoever submitted it. Everybody may suspend themselves and replace their own key; only
 administrators replace another person's, and only they and security officers suspend others. \`permits\` and \`routine\` take [as many signatures
 as the policy says](formats.md#orders-that-several-people-sign), of different people. Suspending somebody takes as many as \`permits\` if too
-few would remain to give them, and to confirm a suspension that one person signed; until then whom it concerns still reads, and votes on
+few would remain to give them, and to confirm a suspension that one person signed; until then the suspended person can still read, and vote on
 orders about people. [How an order is signed](formats.md#a-persons-signed-command)
 
 ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], await orderRows())}
@@ -173,4 +155,7 @@ export const referencePages = {
   'reference/error-reasons.md': errorReasons,
   'reference/metrics.md': metrics,
   'reference/access.md': accessRules,
+  'reference/policy.md': policy,
+  'reference/configuration.md': configuration,
+  'reference/exit-codes.md': exitCodes,
 };
