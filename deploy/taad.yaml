@@ -91,7 +91,7 @@ notices:
   # Your name on the monthly reports; without it, that of the cluster.
   issuer: Example TAA
   # "tls" is starttls, implicit or none. The file of the account has two lines, name and password; without one, none is used.
-  # "taactl notice test" tries these settings from every node. docs/guides/service.md explains them, and these others:
+  # "taactl notice test" tries these settings from every node. docs/guides/notices.md explains them, and these others:
   #   ca: FILE         a private CA of the mail server, trusted beside the public ones
   #   greeting: NAME   the name after EHLO; by default the host's name, or the sender's domain if that has no dot
   #   oauth2: { tokenUrl: URL, clientId: ID, clientSecretFile: FILE, scope: SCOPE, user: MAILBOX }   in place of accountFile

@@ -15,24 +15,54 @@ const LENGTH = '1 ns to 3,653 days';
 
 /** Meaning and range by key. */
 const policyKeys = {
-  'audit.limit': ['The largest difference between the clock of a TSA and UTC(NICT). An audit passes if the whole measured interval lies inside ± this limit.', LENGTH],
-  'audit.interval': ['How often a TSA requests an audit. A TSA learns a new value when its next session begins.', LENGTH],
-  'audit.maxDelay': ['The longest accepted round trip between node and TSA. If even the best probe took longer, the audit is inconclusive (`DELAY_TOO_LONG`).', LENGTH],
+  'audit.limit': [
+    'The largest difference between the clock of a TSA and UTC(NICT). An audit passes if the whole measured interval lies inside ± this limit.',
+    LENGTH,
+  ],
+  'audit.interval': [
+    'How often a TSA requests an audit. A TSA learns a new value when its next session begins.',
+    LENGTH,
+  ],
+  'audit.maxDelay': [
+    'The longest accepted round trip between node and TSA. If even the best probe took longer, the audit is inconclusive (`DELAY_TOO_LONG`).',
+    LENGTH,
+  ],
   'audit.certificateLife': ['How long a certificate is valid as evidence.', LENGTH],
-  'audit.lease': ['How long a passed audit permits the TSA to issue time-stamps. With 0, audits certify the clock and permit nothing.', '0 to 3,653 days'],
+  'audit.lease': [
+    'How long a passed audit permits the TSA to issue time-stamps. With 0, audits certify the clock and permit nothing.',
+    '0 to 3,653 days',
+  ],
   'audit.voidAfter': ['A passed measurement that has no certificate after this time is voided.', LENGTH],
   taaAlarm: ['The alarm threshold for the bound on TAA − UTC(NICT) of a node.', '1 ns to `taaStop`'],
-  taaStop: ['A node whose bound on TAA − UTC(NICT) exceeds this value stops measuring.', '`taaAlarm` to 3,653 days'],
-  confirmBy: ["What must [confirm](../internals/clock.md#peers) a node's clock before the node signs a certificate. `reference` waits for the next sample of the reference.", '`peers` or `reference`'],
-  policyOid: ['The object identifier of the audit policy that certificates name.', 'A dotted OID. Laboratories, and only they, use the test policy.'],
+  taaStop: [
+    'A node whose bound on TAA − UTC(NICT) exceeds this value stops measuring.',
+    '`taaAlarm` to 3,653 days',
+  ],
+  confirmBy: [
+    "What must [confirm](../internals/clock.md#peers) a node's clock before the node signs a certificate. `reference` waits for the next sample of the reference.",
+    '`peers` or `reference`',
+  ],
+  policyOid: [
+    'The object identifier of the audit policy that certificates name.',
+    'A dotted OID. Laboratories, and only they, use the test policy.',
+  ],
   sourceOid: ['The object identifier of the time source that certificates name.', 'A dotted OID, or empty'],
   sourceName: ['The name of the time source that certificates state.', 'A text of length 1 to 256'],
-  'approvals.permits': ['How many people must sign an [order that permits something](access.md#who-may-give-which-order). Write a number if administrators approve, or `{ signatures: 2, roles: [admin, security-officer] }`.', '1 to 8'],
-  'approvals.routine': ['How many people must sign a routine order, in the same form.', '1 to `approvals.permits`'],
+  'approvals.permits': [
+    'How many people must sign an [order that permits something](access.md#who-may-give-which-order). Write a number if administrators approve, or `{ signatures: 2, roles: [admin, security-officer] }`.',
+    '1 to 8',
+  ],
+  'approvals.routine': [
+    'How many people must sign a routine order, in the same form.',
+    '1 to `approvals.permits`',
+  ],
   reportDay: ['The day of the month on which the reports on the previous month are made.', '1 to 28'],
   suspensionNotice: ['How long before a planned interruption subscribers must be notified.', LENGTH],
   terminationNotice: ['How long before the end of the service subscribers must be notified.', LENGTH],
-  drillDays: ['The days after which a drill is due again, for each of `restore`, `stop`, `site-loss` and `leap-second`. The last is due only if it is named here.', '31 to 366'],
+  drillDays: [
+    'The days after which a drill is due again, for each of `restore`, `stop`, `site-loss` and `leap-second`. The last is due only if it is named here.',
+    '31 to 366',
+  ],
 };
 
 const units = { d: 86_400_000_000_000n, s: 1_000_000_000n, ms: 1_000_000n, ns: 1n };
@@ -44,11 +74,15 @@ function valueText(value) {
 }
 
 export async function policy() {
-  const { DEFAULT_REPORT_DAY, encodeChange, noticePeriods, policyOfGenesis } = await compiled('authority/policy.js');
+  const { DEFAULT_REPORT_DAY, encodeChange, noticePeriods, policyOfGenesis } =
+    await compiled('authority/policy.js');
   const first = policyOfGenesis(new Map(), false);
   const { audit, approvals, ...others } = encodeChange({ ...first, approvals: {} });
   const within = (name, map) => Object.entries(map).map(([key, value]) => [`${name}.${key}`, value]);
-  const defaults = { ...Object.fromEntries([...within('audit', audit), ...within('approvals', approvals)]), ...others };
+  const defaults = {
+    ...Object.fromEntries([...within('audit', audit), ...within('approvals', approvals)]),
+    ...others,
+  };
   requireSame('policy keys', Object.keys(defaults), Object.keys(policyKeys));
   const { suspension, termination } = noticePeriods(first);
   const ifAbsent = {
@@ -59,7 +93,12 @@ export async function policy() {
     terminationNotice: valueText(termination),
     drillDays: 'one year',
   };
-  const rows = Object.entries(policyKeys).map(([key, [meaning, range]]) => [code(key), meaning, ifAbsent[key] ?? valueText(defaults[key]), range]);
+  const rows = Object.entries(policyKeys).map(([key, [meaning, range]]) => [
+    code(key),
+    meaning,
+    ifAbsent[key] ?? valueText(defaults[key]),
+    range,
+  ]);
   return `# Policy keys
 
 ${made('src/authority/policy.ts` and `scripts/reference-settings.js')}
@@ -81,74 +120,161 @@ ${table(['Key', 'Meaning', 'Default', 'Range'], rows)}
 /** Meaning, and default or range, by section and key. `[]` stands for each item of a list. */
 const configKeys = {
   'Top level': {
-    node: ["The node's name in the genesis, or in the order that adds it: 1 to 63 characters of a–z, 0–9 and `-`.", 'required'],
+    node: [
+      "The node's name in the genesis, or in the order that adds it: 1 to 63 characters of a–z, 0–9 and `-`.",
+      'required',
+    ],
     join: ["`true` for a node that is not in the genesis and joins by an administrator's order.", '`false`'],
-    dataDirectory: ['The directory for everything that the node stores. Give it a local disk of its own.', 'required'],
+    dataDirectory: [
+      'The directory for everything that the node stores. Give it a local disk of its own.',
+      'required',
+    ],
     genesis: ['The signed genesis file.', 'required'],
-    timing: ['The election timers, which must be the same on all nodes: `lan`, or `wan` between sites.', '`lan`'],
+    timing: [
+      'The election timers, which must be the same on all nodes: `lan`, or `wan` between sites.',
+      '`lan`',
+    ],
     lab: ['`true` only if the genesis is that of a laboratory.', '`false`'],
   },
   Keys: {
     'keys.directory': ['The directory with `tls.key`, `issuing.key` and `log.key`.', 'required'],
-    'keys.passphraseFile': ['The file with the passphrase of these keys.', 'required, except in a laboratory'],
-    'keys.tlsCertificate': ['The certificate of `tls.key`. A new file is loaded without a restart.', 'required'],
+    'keys.passphraseFile': [
+      'The file with the passphrase of these keys.',
+      'required, except in a laboratory',
+    ],
+    'keys.tlsCertificate': [
+      'The certificate of `tls.key`. A new file is loaded without a restart.',
+      'required',
+    ],
   },
   Network: {
     'listen.peers': ['The TCP address for the other nodes.', 'required'],
     'listen.clients': ['The address for TSAs and subscribers.', 'required'],
     'listen.administration': ['The address for `taactl`. Bind it to an internal network.', 'required'],
-    'listen.metrics': ['The plain HTTP address of `/metrics`, `/readyz` and `/livez`. Bind it to an internal network.', 'no listener'],
+    'listen.metrics': [
+      'The plain HTTP address of `/metrics`, `/readyz` and `/livez`. Bind it to an internal network.',
+      'no listener',
+    ],
     'listen.peerClock': ['The UDP address for comparing clocks with the other nodes.', '`listen.peers`'],
-    'peers[].node': ["The name of a member. The node's own entry is ignored, and a member that was added by an order needs none.", 'required'],
+    'peers[].node': [
+      "The name of a member. The node's own entry is ignored, and a member that was added by an order needs none.",
+      'required',
+    ],
     'peers[].address': ["Where that member's `listen.peers` is reached.", 'required'],
     'peers[].clock': ["Where that member's `listen.peerClock` is reached.", 'its `address`'],
   },
   Clock: {
-    'clock.profile': ['[How often sources are queried](../internals/clock.md#sources): `public-nict`, `leased`, or in a laboratory `lab`.', 'required'],
+    'clock.profile': [
+      '[How often sources are queried](../internals/clock.md#sources): `public-nict`, `leased`, or in a laboratory `lab`.',
+      'required',
+    ],
     'clock.sources[].name': ['The name of the source in records and output.', 'required'],
-    'clock.sources[].role': ['`reference` steers the clock, and `monitor` only detects anomalies.', 'required, except with `chronyd`'],
-    'clock.sources[].operator': ['Who runs the server. Several monitors of one operator have one vote.', 'none'],
-    'clock.sources[].address': ['The NTP server. A source has exactly one of `address`, `addresses`, `nts` and `chronyd`.', 'none'],
+    'clock.sources[].role': [
+      '`reference` steers the clock, and `monitor` only detects anomalies.',
+      'required, except with `chronyd`',
+    ],
+    'clock.sources[].operator': [
+      'Who runs the server. Several monitors of one operator have one vote.',
+      'none',
+    ],
+    'clock.sources[].address': [
+      'The NTP server. A source has exactly one of `address`, `addresses`, `nts` and `chronyd`.',
+      'none',
+    ],
     'clock.sources[].addresses': ['Several NTP servers that are queried in turn.', 'none'],
     'clock.sources[].refid': ['The reference id that the server must report, such as `NICT`.', 'none'],
     'clock.sources[].key.id': ['The id of the AES-CMAC key, 1 to 65,535.', 'required with `key`'],
-    'clock.sources[].key.file': ['A private file with that key as 32 or 64 hexadecimal digits.', 'required with `key`'],
+    'clock.sources[].key.file': [
+      'A private file with that key as 32 or 64 hexadecimal digits.',
+      'required with `key`',
+    ],
     'clock.sources[].nts.server': ['The NTS server. Only monitors may use NTS.', 'required with `nts`'],
     'clock.sources[].nts.port': ['Its key exchange port.', '`4460`'],
     'clock.sources[].nts.ca': ['The certificate of its CA, if that is a private one.', 'none'],
-    'clock.sources[].chronyd.address': ["The command port of the host's chronyd, used as a source.", '`127.0.0.1:323`'],
-    'clock.sources[].chronyd.references': ['chronyd is a reference while it follows only these sources, and otherwise a monitor.', 'none'],
-    'clock.rhoFloorPpb': ['The smallest rate error assumed of the oscillator, 2,000 to 1,000,000 parts per billion. It must cover `maxslewrate` of chronyd.', '`15000`'],
-    'clock.leapSeconds': ['The file `leap-seconds.list`. A new file is loaded within seconds.', 'the built-in list'],
-    'clock.hostClock.chronyd': ["The command port of the chronyd that disciplines the host's clock.", '`127.0.0.1:323`'],
-    'clock.hostClock.configuration': ['Its configuration file, which `taad` must be able to read.', '`/etc/chrony/chrony.conf`'],
-    'clock.otherServers[].name': ['The name of another server whose clock the daily report compares with the TAA clock.', 'required in each item'],
+    'clock.sources[].chronyd.address': [
+      "The command port of the host's chronyd, used as a source.",
+      '`127.0.0.1:323`',
+    ],
+    'clock.sources[].chronyd.references': [
+      'chronyd is a reference while it follows only these sources, and otherwise a monitor.',
+      'none',
+    ],
+    'clock.rhoFloorPpb': [
+      'The smallest rate error assumed of the oscillator, 2,000 to 1,000,000 parts per billion. It must cover `maxslewrate` of chronyd.',
+      '`15000`',
+    ],
+    'clock.leapSeconds': [
+      'The file `leap-seconds.list`. A new file is loaded within seconds.',
+      'the built-in list',
+    ],
+    'clock.hostClock.chronyd': [
+      "The command port of the chronyd that disciplines the host's clock.",
+      '`127.0.0.1:323`',
+    ],
+    'clock.hostClock.configuration': [
+      'Its configuration file, which `taad` must be able to read.',
+      '`/etc/chrony/chrony.conf`',
+    ],
+    'clock.otherServers[].name': [
+      'The name of another server whose clock the daily report compares with the TAA clock.',
+      'required in each item',
+    ],
     'clock.otherServers[].address': ['Its NTP address.', 'required in each item'],
   },
   Storage: {
-    'store.engine': ['The database of the ledger: `rocksdb` or `leveldb`.', 'that of the data directory; else RocksDB if it loads; else LevelDB'],
+    'store.engine': [
+      'The database of the ledger: `rocksdb` or `leveldb`.',
+      'that of the data directory; else RocksDB if it loads; else LevelDB',
+    ],
     'store.syncSeconds': ['How often the ledger is synced to disk, 1 to 3,600 seconds.', '`10`'],
-    'store.keepEntries': ['How many entries the consensus log keeps, 16 to 100,000,000, up to 256 MiB of them.', '`10240`'],
-    'store.trimMiB': ['The consensus log is trimmed when this many MiB can be freed, 1 to 1,048,576.', '`64`'],
+    'store.keepEntries': [
+      'How many entries the consensus log keeps, 16 to 100,000,000, up to 256 MiB of them.',
+      '`10240`',
+    ],
+    'store.trimMiB': [
+      'The consensus log is trimmed when this many MiB can be freed, 1 to 1,048,576.',
+      '`64`',
+    ],
     'store.trimSeconds': ['It is also trimmed after this many seconds, 1 to 31,536,000.', '`3600`'],
     'store.pullMiBPerSecond': ['How fast a node that has fallen behind fetches data, 1 to 4,096.', '`32`'],
   },
   Notices: {
-    'notices.contact': ['How subscribers reach you. Give all nodes the same `notices`, because the leader sends them.', 'none'],
+    'notices.contact': [
+      'How subscribers reach you. Give all nodes the same `notices`, because the leader sends them.',
+      'none',
+    ],
     'notices.issuer': ['Your name on monthly reports.', 'the id of the cluster'],
-    'notices.smtp.server': ['The [mail server](../guides/notices.md#the-mail-server).', 'required with `smtp`'],
+    'notices.smtp.server': [
+      'The [mail server](../guides/notices.md#the-mail-server).',
+      'required with `smtp`',
+    ],
     'notices.smtp.sender': ['The From address.', 'required with `smtp`'],
     'notices.smtp.tls': ['`starttls`, `implicit` or `none`.', '`starttls`'],
     'notices.smtp.ca': ['The certificate of a private CA, trusted in addition to the public ones.', 'none'],
-    'notices.smtp.greeting': ['The name sent with `EHLO`.', "the host's name, or the sender's domain if that name has no dot"],
-    'notices.smtp.accountFile': ['A file with two lines, user name and password. It cannot be combined with `oauth2`.', 'none'],
-    'notices.smtp.oauth2.tokenUrl': ['The token endpoint for XOAUTH2 with client credentials.', 'required with `oauth2`'],
+    'notices.smtp.greeting': [
+      'The name sent with `EHLO`.',
+      "the host's name, or the sender's domain if that name has no dot",
+    ],
+    'notices.smtp.accountFile': [
+      'A file with two lines, user name and password. It cannot be combined with `oauth2`.',
+      'none',
+    ],
+    'notices.smtp.oauth2.tokenUrl': [
+      'The token endpoint for XOAUTH2 with client credentials.',
+      'required with `oauth2`',
+    ],
     'notices.smtp.oauth2.clientId': ['The OAuth client id.', 'required with `oauth2`'],
     'notices.smtp.oauth2.clientSecretFile': ['The file with the client secret.', 'required with `oauth2`'],
     'notices.smtp.oauth2.scope': ['The scope to request.', 'required with `oauth2`'],
     'notices.smtp.oauth2.user': ['The mailbox to log in to.', "the sender's address"],
-    'notices.webhook.ca': ["The certificate of a private CA of a subscriber's server, or of a proxy that inspects TLS.", 'none'],
-    'notices.staff[].name': ['The person responsible for entries of the register, who is reminded when one is due. `staff` needs `smtp`.', 'everybody not named'],
+    'notices.webhook.ca': [
+      "The certificate of a private CA of a subscriber's server, or of a proxy that inspects TLS.",
+      'none',
+    ],
+    'notices.staff[].name': [
+      'The person responsible for entries of the register, who is reminded when one is due. `staff` needs `smtp`.',
+      'everybody not named',
+    ],
     'notices.staff[].email': ['Where these reminders are sent.', 'required in each item'],
   },
 };
@@ -163,7 +289,11 @@ function allowedKeys() {
 
 export function configuration() {
   const paths = Object.values(configKeys).flatMap((keys) => Object.keys(keys));
-  requireSame('keys of taad.yaml', allowedKeys(), paths.flatMap((path) => path.match(/\w+/g)));
+  requireSame(
+    'keys of taad.yaml',
+    allowedKeys(),
+    paths.flatMap((path) => path.match(/\w+/g)),
+  );
   const sections = Object.entries(configKeys).map(([title, keys]) => {
     const rows = Object.entries(keys).map(([key, cells]) => [code(key), ...cells]);
     return `## ${title}\n\n${table(['Key', 'Meaning', 'Default'], rows)}\n`;
@@ -183,13 +313,16 @@ ${sections.join('\n')}`;
 
 const exitMeanings = {
   ok: 'The command succeeded. A provisional answer also exits with 0, unless you give `--final`.',
-  failed: 'The command was understood and failed, or `compliance status` has a red row. The message says why.',
+  failed:
+    'The command was understood and failed, or `compliance status` has a red row. The message says why.',
   usage: 'The command line, a file that it names, or the configuration is wrong.',
   notReachable: 'No node could be reached, or too few nodes to commit.',
   verificationFailed: 'The evidence does not verify: it is altered, damaged or from another cluster.',
   denied: 'Your certificate or role does not permit this.',
-  notFullyChecked: 'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](../guides/auditor.md#the-answer) is no, in doubt or not shown.',
-  waiting: 'The order is recorded, and takes effect when [enough people have approved it](../guides/people.md#approving-an-order).',
+  notFullyChecked:
+    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](../guides/auditor.md#the-answer) is no, in doubt or not shown.',
+  waiting:
+    'The order is recorded, and takes effect when [enough people have approved it](../guides/people.md#approving-an-order).',
 };
 
 export async function exitCodes() {
@@ -208,11 +341,20 @@ ${table(['Code', 'Meaning'], rows)}
 
 ## taad
 
-${table(['Code', 'Meaning'], [
-  [0, 'The node stopped cleanly, or the command succeeded. For `taad ready`, the node is ready.'],
-  [1, 'The node could not start or stop cleanly, or the command failed. For `taad ready`, the node is not ready.'],
-  [2, 'The command line is wrong.'],
-  [70, 'The running node met a [fatal error](../guides/troubleshooting.md#disk-and-process), such as damaged storage.'],
-])}
+${table(
+  ['Code', 'Meaning'],
+  [
+    [0, 'The node stopped cleanly, or the command succeeded. For `taad ready`, the node is ready.'],
+    [
+      1,
+      'The node could not start or stop cleanly, or the command failed. For `taad ready`, the node is not ready.',
+    ],
+    [2, 'The command line is wrong.'],
+    [
+      70,
+      'The running node met a [fatal error](../guides/troubleshooting.md#disk-and-process), such as damaged storage.',
+    ],
+  ],
+)}
 `;
 }

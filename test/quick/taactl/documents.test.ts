@@ -95,6 +95,16 @@ test('every link between the documents leads to a file and a section', (t) => {
 
 const formatPages = ['docs/reference/formats.md', 'docs/internals/node-formats.md'].map(read).join('\n');
 
+test('the index lists every page, and every guide has a translation', (t) => {
+  const index = read('docs/README.md');
+  const pages = documents.filter((name) => /^docs\/.+\//.test(name)).map((name) => relative('docs', name));
+  t.deepEqual(
+    pages.filter((page) => !index.includes(`](${page})`)),
+    [],
+  );
+  t.deepEqual(readdirSync(join(root, 'docs/ja')), readdirSync(join(root, 'docs/guides')));
+});
+
 test('every section about formats that the interfaces refer to exists', (t) => {
   const folder = 'proto/taa/v1';
   const named = readdirSync(join(root, folder)).flatMap((name) =>
@@ -165,13 +175,13 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tsa
 openssl ts -reply -config tsa.cnf -queryfile 2026.tsq -signer tsa-roots.crt -inkey tsa.key -out 2026.tsr
 `;
 
-for (const document of ['guides/auditor.md', 'ja/auditor.md']) {
+for (const document of ['guides/archiving.md', 'ja/archiving.md']) {
   (hasOpenssl ? test : test.skip)(
     `docs/${document}: an archive that was time-stamped shows any change`,
     (t) => {
       const directory = directoryFor(t, 'taa-archive-');
       const run = (script: string): ScriptResult => runInShell(script, directory);
-      const [, request = '', verify = ''] = runnableBlocks(document, 'run-with-openssl');
+      const [request = '', verify = ''] = runnableBlocks(document, 'run-with-openssl');
       mkdirSync(join(directory, 'archive', 'copy'), { recursive: true });
       writeFileSync(join(directory, 'archive', 'copy', 'a record'), 'as it was');
       writeFileSync(join(directory, 'tsa.cnf'), TSA);

@@ -86,8 +86,8 @@ test.serial('private keys are encrypted and readable by their owner only', (t) =
 });
 
 test('English and Japanese documents hold the same commands', (t) => {
-  for (const name of ['operator', 'troubleshooting', 'auditor']) {
-    t.true(runnableBlocks(`guides/${name}.md`).length > 0);
+  for (const name of ['operator', 'certificates', 'troubleshooting', 'auditor', 'verify-log', 'archiving']) {
+    t.true(marks.some((mark) => runnableBlocks(`guides/${name}.md`, mark).length > 0));
     for (const mark of marks)
       t.deepEqual(runnableBlocks(`ja/${name}.md`, mark), runnableBlocks(`guides/${name}.md`, mark));
   }
@@ -359,7 +359,7 @@ test.serial(
 );
 
 test.serial('a person or a node whose certificate ends gets another one over the same key', (t) => {
-  const [, renewal = ''] = runnableBlocks('guides/operator.md');
+  const [renewal = ''] = runnableBlocks('guides/certificates.md');
   const ran = runInShell(renewal, directory);
   t.is(ran.code, 0, ran.err);
   for (const [before, after] of [
