@@ -82,7 +82,7 @@ export function orderMembership(
 
 /**
  * What the pending change is waiting for, and the remedy; undefined if it is not a new member. Only an addition can
- * safely be withdrawn (docs/guides/operator.md).
+ * safely be withdrawn (docs/guides/members.md).
  */
 function waitingFor(members: MembersState): string | undefined {
   const target = targetMembership(members);
