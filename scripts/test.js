@@ -1,20 +1,23 @@
-// `npm test [-- FILE …]` runs test/quick, and `npm run test:all` also test/slow. Both build first, report their progress, and end
-// with the line "N passed, N failed, N skipped".
-// Clusters of real processes run beside the other tests, the longest first (ava.config.js). A crowd of TSAs
-// and the campaign of simulated worlds need every processor, so they run last, one after the other.
+// `npm test` runs test/quick, and `npm run test:all` also test/slow. Both build first, report their progress, and end with the
+// line "N passed, N failed, N skipped".
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { constants, setPriority, tmpdir } from 'node:os';
+import { join, posix } from 'node:path';
 import { createInterface } from 'node:readline';
 import { clearInterval, setInterval } from 'node:timers';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
+import { filesOf, mayRunPartly, queuesFor, saveDurations } from './test-plan.js';
 
-const usage =
-  'usage: npm test [-- FILE …], or npm run test:all; FILE is a source, such as test/quick/raft/log.test.ts';
-const { values, positionals: sources } = readCommandLine(usage, { all: { type: 'boolean' } });
+const usage = `usage: npm test [-- [--all | --rest] [--profile] [FILE …]]
+  FILE       a source, such as test/quick/raft/log.test.ts
+  --all      both tiers (or the named files), and every seed of the property tests; this is npm run test:all
+  --rest     what --all adds to npm test: the slow tier, and the quick files that can skip a test or have more seeds
+  --profile  print the seconds of each file, and keep the long ones in test/durations.json, so that they start first`;
+const flag = { type: 'boolean' };
+const { values, positionals: sources } = readCommandLine(usage, { all: flag, rest: flag, profile: flag });
 const root = join(import.meta.dirname, '..');
-const compiled = join(root, 'dist', 'test');
 const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
 const totals = { passed: 0, failed: 0, skipped: 0 };
 const started = performance.now();
@@ -22,23 +25,24 @@ const runners = new Set();
 const secondsSince = (begun) => ((performance.now() - begun) / 1000).toFixed(0);
 
 const PROGRESS_INTERVAL_MS = 20_000;
-/** Test files that share one process. More would save little, and leave one long process running alone at the end. */
-const FILES_PER_PROCESS = 12;
 
 /** The log output (figures) of these files is printed for passing tests, too. */
-const figures = /- (.*› )?(scene|laboratory)[^›]* › /;
+const figures = /- (.*› )?(slow-cluster-)?(scene|laboratory)[^›]* › /;
 
 /** Runs ava on the files, prints each failed or skipped test as one block, and adds to the totals. */
-function runGroup(name, files, options) {
+function runGroup({ name, processes, concurrentTests, background }, files) {
   if (files.length === 0) return Promise.resolve();
   const begun = performance.now();
-  const child = spawn(process.execPath, [ava, '--tap', ...options, ...files], {
+  // The timeout bounds the time without any result.
+  const options = ['--tap', '--timeout', '30m', concurrentTests ? `--concurrency=${processes}` : '--serial'];
+  const child = spawn(process.execPath, [ava, ...options, ...files], {
     cwd: root,
     // taactl keeps its compiled code there, and not in the home of whoever tests.
     env: { ...process.env, FORCE_COLOR: '0', XDG_CACHE_HOME: join(root, 'node_modules', '.cache') },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   runners.add(child);
+  if (background) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   let counted = 0;
   let failed = 0;
   /** The result that is being read, with the lines that belong to it. */
@@ -49,6 +53,7 @@ function runGroup(name, files, options) {
   };
   createInterface({ input: child.stdout }).on('line', (line) => {
     const result = /^(not )?ok \d+/.exec(line);
+    if (/^ok \d+ - (.* › )?profile marker /.test(line)) return;
     if (result) {
       finish();
       counted += 1;
@@ -83,64 +88,43 @@ function runGroup(name, files, options) {
   });
 }
 
-/** The compiled test files of a tier. They are found by their sources, because dist/ keeps the leftovers of earlier builds. */
-const filesOf = (tier) =>
-  readdirSync(join(root, 'test', tier), { recursive: true })
-    .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => join(compiled, tier, name.replace(/\.ts$/, '.js')))
-    .sort();
+/**
+ * The kinds of test files; a file is of the first kind that matches. Most tests wait for a good part of their time, so there are
+ * more processes than processors. Within a process one test runs at a time, so that none delays the timers of another.
+ */
+const kinds = [
+  // It needs every processor, so it runs after the others.
+  { name: 'crowd', pattern: /\/crowd\.test\.ts$/, processes: 1, last: true },
+  { name: 'clusters', pattern: /^test\/\w+\/cluster\//, processes: 3, concurrentTests: true },
+  // They run in virtual time and never wait, so they take the processor time that the others leave.
+  { name: 'simulations', pattern: /^test\/slow\/(simulation|raft)\//, processes: 2, background: true },
+  { name: 'slow units', pattern: /^test\/slow\//, processes: 2 },
+  { name: 'units', pattern: /./, processes: 3 },
+];
 
-/** Process handlers and hooks would affect all tests in the process, so a file with any of them gets a process of its own. */
-const needsOwnProcess = /\bprocess\.on\(|\btest\.(serial\.)?(before|after)/;
-
-/** Starting a process takes more processor time than most test files need, so the files of a folder share processes. */
-function shareProcesses(files) {
-  const folder = join(compiled, 'shared');
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
-  const own = files.filter((path) => needsOwnProcess.test(readFileSync(path, 'utf8')));
-  const byFolder = new Map();
-  for (const path of files.filter((path) => !own.includes(path))) {
-    const name = relative(compiled, dirname(path)).replaceAll(sep, '-');
-    byFolder.set(name, [...(byFolder.get(name) ?? []), path]);
-  }
-  const shared = [];
-  for (const [name, paths] of byFolder) {
-    for (let part = 1; paths.length > 0; part++) {
-      const imports = paths
-        .splice(0, FILES_PER_PROCESS)
-        .map((path) => `import '${relative(folder, path).replaceAll(sep, '/')}';\n`);
-      shared.push(join(folder, `${name}-${part}.test.js`));
-      writeFileSync(shared.at(-1), imports.join(''));
-    }
-  }
-  return [...shared, ...own];
+async function runFiles(files) {
+  const run = (kind) => {
+    const own = files.filter((file) => kinds.find(({ pattern }) => pattern.test(file)) === kind);
+    // With --serial, ava also runs only one process at a time, so each of them needs an ava of its own.
+    const queues = queuesFor(own, kind.concurrentTests ? 1 : kind.processes, values.profile);
+    return Promise.all(queues.map((queue) => runGroup(kind, queue)));
+  };
+  await Promise.all(kinds.filter(({ last }) => !last).map(run));
+  for (const kind of kinds.filter(({ last }) => last)) await run(kind);
 }
 
-/** Processes at a time. The slow tier is mostly clusters, each of which is several processes already. */
-const concurrency = {
-  quick: { clusters: 1, units: 3 },
-  slow: { clusters: 2, units: 1 },
-  named: { clusters: 2, units: 2 },
-};
-
-async function runTier(tier, files) {
-  const crowd = files.filter((path) => /cluster.crowd\.test\.js$/.test(path));
-  const worlds = files.filter((path) => /simulation.worlds\.test\.js$/.test(path));
-  const clusters = files.filter((path) => dirname(path).endsWith(`${sep}cluster`) && !crowd.includes(path));
-  const units = files.filter((path) => ![crowd, clusters, worlds].some((group) => group.includes(path)));
-  // The timeout bounds the time without any result.
-  const options = (processes) => ['--concurrency', String(processes), '--timeout', '30m'];
-  await Promise.all([
-    runGroup(`${tier} clusters`, clusters, options(concurrency[tier].clusters)),
-    // Within a process one test runs at a time, so that none delays the timers of another.
-    runGroup(`${tier} units`, tier === 'named' ? units : shareProcesses(units), [
-      ...options(concurrency[tier].units),
-      '--serial',
-    ]),
-  ]);
-  await runGroup('crowd', crowd, options(1));
-  await runGroup('simulated worlds', worlds, options(1));
+function reportProfile(path) {
+  const [wall, cpu] = [new Map(), new Map()];
+  for (const line of readFileSync(path, 'utf8').trim().split('\n')) {
+    const [file, wallSeconds, cpuSeconds] = JSON.parse(line);
+    wall.set(file, (wall.get(file) ?? 0) + wallSeconds);
+    cpu.set(file, (cpu.get(file) ?? 0) + cpuSeconds);
+  }
+  const column = (seconds) => seconds.toFixed(1).padStart(8);
+  console.log('#  seconds     CPU  file');
+  for (const [file, seconds] of [...wall].sort((a, b) => b[1] - a[1]))
+    console.log(`# ${column(seconds)}${column(cpu.get(file))}  ${file}`);
+  saveDurations(wall);
 }
 
 const missing = sources.find((path) => !existsSync(join(root, path)));
@@ -158,14 +142,26 @@ whenNpmEnds(interrupted, parent);
 // Each Node process would read this file at its start, for about 45 ms. The tested programs trust only what they are given.
 if (process.env.NODE_EXTRA_CA_CERTS) process.env.TAA_TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
 delete process.env.NODE_EXTRA_CA_CERTS;
-const named = sources.map((path) => join(root, 'dist', path.replace(/\.ts$/, '.js')));
+if (values.all || values.rest) process.env.TAA_TEST_FULL = '1';
+// A test that fails or is interrupted may leave files behind, so the run has a temporary directory of its own.
+const temporary = mkdtempSync(join(tmpdir(), 'taa-'));
+// Some tests run programs under other accounts.
+chmodSync(temporary, 0o1777);
+process.env.TMPDIR = temporary;
+process.on('exit', () => rmSync(temporary, { recursive: true, force: true, maxRetries: 5 }));
+if (values.profile) process.env.TAA_TEST_PROFILE = join(temporary, 'profile');
 const progress = setInterval(
   () => console.log(`# after ${secondsSince(started)} s: ${totals.passed} tests have passed`),
   PROGRESS_INTERVAL_MS,
 );
-if (named.length > 0) await runTier('named', named);
-else for (const tier of values.all ? ['quick', 'slow'] : ['quick']) await runTier(tier, filesOf(tier));
+if (sources.length > 0) {
+  await runFiles(sources.map((path) => posix.normalize(path)));
+} else {
+  await runFiles(filesOf('quick').filter((file) => !values.rest || mayRunPartly(file)));
+  if (values.all || values.rest) await runFiles(filesOf('slow'));
+}
 clearInterval(progress);
+if (values.profile) reportProfile(process.env.TAA_TEST_PROFILE);
 console.log(`# all: ${secondsSince(started)} s`);
 console.log(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);
 process.exitCode = totals.failed > 0 ? 1 : 0;

@@ -25,6 +25,7 @@ import {
   randomHistory,
   rootAt,
 } from '../../support/audit/cosigning-world.js';
+import { runs } from '../../support/runs.js';
 
 const NAMES = ['tokyo', 'osaka', 'naha'];
 const NOW = 1_764_000_000;
@@ -459,7 +460,7 @@ test('messages read back, and every other byte string is refused', (t) => {
   };
   const bytes = encodeMessage(message);
   t.deepEqual(decodeMessage(bytes), message);
-  for (let i = 0; i < 20_000; i++) {
+  for (let i = 0; i < runs(20_000); i++) {
     const mutated = Uint8Array.from(bytes);
     mutated[random.below(mutated.length)] = random.below(256);
     try {
@@ -469,13 +470,13 @@ test('messages read back, and every other byte string is refused', (t) => {
     }
   }
   const desk = new Desk();
-  for (let i = 0; i < 20_000; i++)
+  for (let i = 0; i < runs(20_000); i++)
     desk.step({ kind: 'message', from: 'osaka', bytes: random.bytes(random.below(60)) });
   t.is(desk.machine.status().published, 0);
 });
 
 test('simulation: three or five nodes under loss, repetition, partition and crashes keep every rule and end published', (t) => {
-  for (let seed = 1; seed <= 240; seed++) {
+  for (let seed = 1; seed <= runs(240); seed++) {
     const names = seed % 4 === 0 ? ['a', 'b', 'c', 'd', 'e'] : NAMES;
     const onDemand = seed > 120;
     const world = new World(seed, names, randomHistory(new Random(seed), 30), onDemand);

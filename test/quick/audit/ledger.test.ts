@@ -8,6 +8,7 @@ import type { Done, LedgerReader } from '../../../src/audit/tile-reader.js';
 import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../../src/verify/log/merkle.js';
 import { Random } from '../../support/verify/random.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
+import { runs } from '../../support/runs.js';
 
 const SMALL_CACHE = { tiles: 2, bundles: 1 };
 const STATE = new Uint8Array();
@@ -46,21 +47,23 @@ function leavesOf(count: number, seed = 5): Uint8Array[] {
 }
 
 test('every tree up to 300 leaves: root, audit paths, consistency proofs and old heads are those of the definition', (t) => {
+  const largest = 300;
+  const stride = largest / runs(largest);
   const naive = new NaiveTree();
   const store = new MemoryLedgerStore();
   const ledger = Ledger.restore(null, store, SMALL_CACHE);
   t.deepEqual(ledger.head(), { size: 0, root: EMPTY_ROOT });
-  for (const leaf of leavesOf(300)) {
+  for (const leaf of leavesOf(largest)) {
     t.is(ledger.append(leaf), naive.leaves.length);
     naive.push(leaf);
     flush(ledger, store);
     const size = naive.leaves.length;
     equal(t, ledger.head().root, naive.root(size), `root of ${size}`);
   }
-  for (let size = 1; size <= 300; size++) {
+  for (let size = 1; size <= largest; size++) {
     const head = now<{ root: Uint8Array }>((done) => ledger.headAt(size, done));
     equal(t, head.root, naive.root(size), `head at ${size}`);
-    for (let other = 1; other <= size; other++) {
+    for (let other = size; other >= 1; other -= stride) {
       same(
         t,
         now((done) => ledger.inclusionProof(other - 1, size, done)),
@@ -405,7 +408,7 @@ test('power loss at any write: what survives restores to a prefix, and replay le
   const naive = new NaiveTree();
   for (const leaf of leaves) naive.push(leaf);
   const random = new Random(21);
-  for (let round = 0; round < 60; round++) {
+  for (let round = 0; round < runs(60); round++) {
     const store = new MemoryLedgerStore();
     let ledger = Ledger.restore(null, store, SMALL_CACHE);
     while (ledger.size < 900) {

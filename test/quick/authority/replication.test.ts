@@ -28,6 +28,7 @@ import {
   typesOf,
 } from '../../support/authority/cluster.js';
 import { RandomCommands, exaggerated } from '../../support/authority/random-commands.js';
+import { runs } from '../../support/runs.js';
 
 const LENGTH = 400;
 
@@ -40,7 +41,7 @@ function story(seed: number): Cluster {
 }
 
 test('replayed from the beginning or restored anywhere, the records and the state are the same', (t) => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (let seed = 1; seed <= runs(8, 2); seed++) {
     const original = story(seed);
     const wanted = hex(original.authority.snapshot());
     const { authority: replayed, leaves } = birthAuthority(genesisOf(), deps);
@@ -67,7 +68,7 @@ const fingerprint = ({ leaves, bodies, boundary, events }: Applied): string =>
 
 test('whatever happens, sequences are 1…n without a gap, each with exactly one outcome', (t) => {
   const seen = new Set<string>();
-  for (let seed = 1; seed <= 8; seed++) {
+  for (let seed = 1; seed <= runs(8, 3); seed++) {
     const cluster = story(seed);
     const measured = new Map<string, number>();
     const outcomes = new Map<string, string>();
@@ -113,7 +114,7 @@ test('every entry with records ends at a boundary, except bulk appends within a 
   t.true(cluster.applyPayload(new Uint8Array([1])).boundary, 'a refusal is a record like any other');
 });
 
-test('30,000 damaged payloads: none throws, and each refused one changes nothing but adds one record', (t) => {
+test('damaged payloads: none throws, and each refused one changes nothing but adds one record', (t) => {
   const cluster = story(3);
   const random = new Random(99);
   const good = cluster.steps.map(({ payload }) => payload).filter((payload) => payload.length < 2000);
@@ -127,7 +128,7 @@ test('30,000 damaged payloads: none throws, and each refused one changes nothing
     size += applied.leaves.length;
     return applied;
   };
-  for (let i = 0; i < 30_000; i++) {
+  for (let i = 0; i < runs(30_000); i++) {
     const payload = damaged(random, good);
     const check = i % 250 === 0;
     const before = check ? stateWithoutCount(authority.snapshot()) : '';
@@ -137,12 +138,12 @@ test('30,000 damaged payloads: none throws, and each refused one changes nothing
     if (applied.leaves.length !== 1 || applied.events.length !== 1) t.fail('more than a refusal');
     if (check) t.is(stateWithoutCount(authority.snapshot()), before);
   }
-  t.true(refused > 15_000, `${refused} were refused`);
+  t.true(refused > runs(15_000), `${refused} were refused`);
 });
 
 test('whatever values commands hold, none throws, every record fits into a leaf, and the state can be read back', (t) => {
   let accepted = 0;
-  for (let seed = 1; seed <= 4; seed++) {
+  for (let seed = 1; seed <= runs(4); seed++) {
     const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: SUPPORTED_VERSION });
     const commands = new RandomCommands(cluster, seed);
     const random = new Random(seed);
@@ -154,7 +155,7 @@ test('whatever values commands hold, none throws, every record fits into a leaf,
     }
     t.true(cluster.leaves.every(({ length }) => length <= MAX_LEAF_BYTES));
   }
-  t.true(accepted > 300, `${accepted} were accepted`);
+  t.true(accepted > runs(300), `${accepted} were accepted`);
 });
 
 function damaged(random: Random, good: readonly Uint8Array[]): Uint8Array {

@@ -6,6 +6,7 @@ import { DRIFT_ALLOWANCE, decide, judge, type Standard } from '../../../src/auth
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { Random } from '../../support/verify/random.js';
 import { MS, S, START, factsOf } from '../../support/authority/cluster.js';
+import { runs } from '../../support/runs.js';
 
 const standard: Standard = {
   policy: { limit: durNs(500n * MS), maxDelay: durNs(100n * MS) },
@@ -127,7 +128,7 @@ test('random measurements: the truth lies in the interval, and no wrong clock pa
   const random = new Random(7);
   const upTo = (limit: bigint): bigint => BigInt(random.below(Number(limit)));
   const counted = { pass: 0, fail: 0, inconclusive: 0 };
-  for (let round = 0; round < 20_000; round++) {
+  for (let round = 0; round < runs(20_000); round++) {
     // The truth, then what the two clocks show of it. Both clocks run alike within one measurement.
     const taaOffset = upTo(20n * MS) - 10n * MS;
     const truth = upTo(1200n * MS) - 600n * MS;
@@ -148,7 +149,7 @@ test('random measurements: the truth lies in the interval, and no wrong clock pa
     t.is(judgement.verdict, naive(samples, taaLow, taaHigh));
   }
   t.true(
-    Object.values(counted).every((count) => count > 500),
+    Object.values(counted).every((count) => count > runs(500)),
     JSON.stringify(counted),
   );
 });

@@ -11,6 +11,7 @@ import {
 } from '../../../src/base/cbor.js';
 import { decodeMap, parse, type CborReader } from '../../../src/base/cbor-reader.js';
 import { Random, hex, unhex } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 /** RFC 8949 appendix A, the rows within the profile. */
 const appendixA: readonly (readonly [string, CborInput])[] = [
@@ -196,7 +197,7 @@ test('an absent optional field and an undefined one encode alike', (t) => {
 
 test('property: any value survives, and the encoding of a decoding is the input', (t) => {
   const random = new Random(1);
-  for (let i = 0; i < 5000; i++) {
+  for (let i = 0; i < runs(5000); i++) {
     const value = randomValue(random, 4);
     const encoded = encode(value);
     t.deepEqual(decode(encoded), normal(value));
@@ -207,7 +208,7 @@ test('property: any value survives, and the encoding of a decoding is the input'
 test('fuzz: random and mutated bytes give a value that encodes to them, or a CborError; nothing else', (t) => {
   const random = new Random(2);
   let accepted = 0;
-  for (let i = 0; i < 100_000; i++) {
+  for (let i = 0; i < runs(100_000); i++) {
     const bytes =
       i % 2 === 0 ? random.bytes(random.below(24)) : mutate(random, encode(randomValue(random, 2)));
     const result = parse(() => decode(bytes));
@@ -216,7 +217,7 @@ test('fuzz: random and mutated bytes give a value that encodes to them, or a Cbo
     if (Buffer.compare(encode(result.value), bytes) !== 0)
       t.fail(`two encodings of one value: ${hex(bytes)}`);
   }
-  t.true(accepted > 1000, `${accepted} accepted`);
+  t.true(accepted > runs(1000), `${accepted} accepted`);
 });
 
 test('byte strings of a decoded value are copies of the input, also when the input is a Buffer', (t) => {

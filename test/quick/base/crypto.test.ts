@@ -73,10 +73,10 @@ test('keys that are altered in place after use are other keys', (t) => {
 test('more keys than are remembered still verify', (t) => {
   for (let i = 0; i < 4200; i++) {
     const key = generateKeyPairSync('ed25519');
-    if (!nodeVerifier.verify('ed25519', spkiOf(key.publicKey), message, sign(null, message, key.privateKey)))
-      t.fail();
+    t.true(
+      nodeVerifier.verify('ed25519', spkiOf(key.publicKey), message, sign(null, message, key.privateKey)),
+    );
   }
-  t.pass();
 });
 
 test.serial(

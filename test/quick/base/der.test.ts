@@ -23,6 +23,7 @@ import { taaOids } from '../../../src/base/oids.js';
 import { StatementError, decodeStatement } from '../../../src/verify/certificate/statement.js';
 import { CertificateError, keyAlgorithm, parseCertificate } from '../../../src/base/x509.js';
 import { Random, hex, unhex } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 const content = (der: Uint8Array): Uint8Array => new DerReader(der).any().content;
 
@@ -44,7 +45,7 @@ test('integers are two’s complement in the fewest octets', (t) => {
     t.is(new DerReader(integer(value)).integer(), value);
   }
   const random = new Random(1);
-  for (let i = 0; i < 2000; i += 1) {
+  for (let i = 0; i < runs(2000); i += 1) {
     const magnitude = BigInt(`0x${hex(random.bytes(1 + random.below(30)))}`);
     const value = random.below(2) === 0 ? magnitude : -magnitude;
     t.is(decodeInteger(content(integer(value))), value);
@@ -129,7 +130,7 @@ test('a set is ordered by its encodings', (t) => {
 
 test('certificate times run over the whole calendar', (t) => {
   const random = new Random(5);
-  for (let i = 0; i < 3000; i += 1) {
+  for (let i = 0; i < runs(3000); i += 1) {
     const seconds = random.below(2 ** 32) * 50 - 2 ** 31;
     const element = new DerReader(encodeTime(seconds)).any();
     t.is(decodeTime(element), seconds);

@@ -8,12 +8,13 @@ import { NS_PER_S, monoNs, taiNs } from '../../../src/time/types.js';
 import type { MonoNs } from '../../../src/time/types.js';
 import { Random } from '../../support/clock/random.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
+import { runs } from '../../support/runs.js';
 
 const at = (seconds: bigint): MonoNs => monoNs(seconds * NS_PER_S);
 
 test('a slew counts by what was carried out, however often the piece is replaced', (t) => {
   const random = new Random(7);
-  for (let round = 0; round < 200; round++) {
+  for (let round = 0; round < runs(200); round++) {
     let piece: Overlay = seedOverlay(at(10n), taiNs(1_000n * NS_PER_S), random.ns(-20_000n, 20_000n));
     const corrections = new Corrections();
     let mono = at(10n);

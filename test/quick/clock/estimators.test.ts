@@ -44,12 +44,8 @@ test('scaling rounds outward in both signs', (t) => {
     const [a, b] = [random.ns(0n, 10n ** 13n), random.ns(-100_000n, 100_000n)];
     const [down, up] = [scaleDown(a, b) * 1_000_000_000n, scaleUp(a, b) * 1_000_000_000n];
     const exact = a * b;
-    if (!(down <= exact && exact <= up && up - down < 2_000_000_000n)) {
-      t.fail(`${a.toString()} × ${b.toString()}`);
-      return;
-    }
+    t.true(down <= exact && exact <= up && up - down < 2_000_000_000n, `${a.toString()} × ${b.toString()}`);
   }
-  t.pass();
 });
 
 test('carried forward step by step, a bound is never narrower than carried at once', (t) => {

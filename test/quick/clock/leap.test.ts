@@ -14,6 +14,7 @@ import type { ClockReading, LeapState, TaiNs } from '../../../src/time/types.js'
 import { formatUtc, parseUtc } from '../../../src/time/utc-label.js';
 import { allVotes, outcomeOf } from '../../support/clock/leap-votes.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
+import { runs } from '../../support/runs.js';
 
 const JULY_2027 = 1_814_400_000n;
 const AUGUST_2027 = 1_817_078_400n;
@@ -424,7 +425,7 @@ test('a clock that starts near a leap second holds its first, rough rate against
     t.is(anomalies(world, 'smearSuspected'), 0, `seed ${seed}`);
     return world;
   };
-  for (let seed = 1; seed <= 30; seed++) {
+  for (let seed = 1; seed <= runs(30); seed++) {
     run(seed, '2027-06-30T12:00:00Z', 180n);
     const short = run(seed, '2027-06-29T12:00:00Z', 2n);
     run(seed + 100, '2027-06-30T12:00:00Z', 180n, short.discipline.memory(true));

@@ -7,6 +7,7 @@ import { profiles } from '../../../src/clock/core/profile.js';
 import type { Sample } from '../../../src/clock/core/sample.js';
 import { monoNs, NS_PER_MS } from '../../../src/time/types.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
+import { runs } from '../../support/runs.js';
 
 const HOUR = 3_600_000_000_000n;
 const addresses = (count: number): readonly string[] =>
@@ -70,7 +71,7 @@ test('a wrong server that a cold clock hears first is found out as well', (t) =>
 });
 
 test('a server that is wrong when the line is back after an outage is found out, whoever answers first', (t) => {
-  for (let seed = 1; seed <= 24; seed++) {
+  for (let seed = 1; seed <= runs(24); seed++) {
     const profile = profiles['public-nict'];
     const world = new SimulatedWorld({ seed, profile, addresses: addresses(4) });
     world.server().path = symmetricPath(4n * NS_PER_MS, NS_PER_MS / 2n);

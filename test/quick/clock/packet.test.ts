@@ -18,6 +18,7 @@ import type { Exchange, JudgeLimits, PacketTest } from '../../../src/clock/core/
 import { aesCmac, macIsGood, makeMac } from '../../../src/clock/mac.js';
 import { monoNs } from '../../../src/time/types.js';
 import { Random } from '../../support/clock/random.js';
+import { runs } from '../../support/runs.js';
 
 const NOW = 1_795_478_400_000_000_000n;
 const NONCE = 0x0123_4567_89ab_cdefn;
@@ -267,11 +268,11 @@ test('a server that serves its own clock, or smoothed time, is refused at any da
   t.is(outcome({ refid: 0x7f7f01ff }, lab), 'notSmeared');
 });
 
-test('10^5 mutated and random datagrams: never a throw, and never accepted unless they carry the nonce', (t) => {
+test('mutated and random datagrams: never a throw, and never accepted unless they carry the nonce', (t) => {
   const random = new Random(3);
   const base = encodeNtp(good);
   let accepted = 0;
-  for (let i = 0; i < 100_000; i++) {
+  for (let i = 0; i < runs(100_000); i++) {
     let bytes: Uint8Array;
     if (random.chance(0.5)) {
       bytes = Uint8Array.from(base);

@@ -16,6 +16,7 @@ import type { ClockState } from '../../../src/time/types.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { Random } from '../../support/clock/random.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { runs } from '../../support/runs.js';
 
 const T0 = 1_795_478_437_000_000_000n;
 const second = 1_000_000_000n;
@@ -291,20 +292,19 @@ test('every flipped bit of the memory is noticed, and fails closed', (t) => {
     const loaded = interpretMemory(damaged, host, T0);
     // The last character is the line end behind the checksum: it carries nothing.
     if (at === text.length - 1) continue;
-    if (loaded.problem === null || !loaded.memory.quarantined || loaded.memory.epoch < 1_000_000) {
-      t.fail(`at ${at}`);
-      return;
-    }
+    t.false(
+      loaded.problem === null || !loaded.memory.quarantined || loaded.memory.epoch < 1_000_000,
+      `at ${at}`,
+    );
   }
-  t.pass();
 });
 
-test('10^5 random and mutated memories decode to null or to something sane', (t) => {
+test('random and mutated memories decode to null or to something sane', (t) => {
   const random = new Random(8);
   const text = encodeMemory(memory);
   t.deepEqual(decodeMemory(text), memory);
   t.deepEqual(decodeMemory(encodeMemory(freshMemory)), freshMemory);
-  for (let i = 0; i < 100_000; i++) {
+  for (let i = 0; i < runs(100_000); i++) {
     const at = random.below(text.length);
     const mutated =
       text.slice(0, at) + String.fromCharCode(random.below(128)) + text.slice(at + random.below(3));

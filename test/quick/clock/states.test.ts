@@ -21,6 +21,7 @@ import { profiles } from '../../../src/clock/core/profile.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { clockStates, monoNs, NS_PER_S } from '../../../src/time/types.js';
 import type { ClockReading, ClockState } from '../../../src/time/types.js';
+import { runs } from '../../support/runs.js';
 
 const HOUR = 3600n * 1_000_000_000n;
 const limits: MachineLimits = {
@@ -139,7 +140,7 @@ test('the table of transitions', (t) => {
 
 test('answers that a busy host reads late make no oscillator absurd', (t) => {
   const held: number[] = [];
-  for (let seed = 80; seed < 180; seed++) {
+  for (let seed = 80; seed < runs(180, 100); seed++) {
     const world = new SimulatedWorld({ seed });
     world.server().path = (random) => ({
       there: 50_000n + random.ns(0n, 150_000n),
@@ -160,7 +161,7 @@ test('a queue that builds up and empties again on the line makes no oscillator a
     [40, 400],
     [40, 200],
   ] as const) {
-    for (let seed = 1; seed <= 6; seed++) {
+    for (let seed = 1; seed <= runs(6, 2); seed++) {
       const world = new SimulatedWorld({ seed, profile: profiles.leased });
       world.ratePpb = 2_000n;
       const begins = world.mono + HOUR;
@@ -338,7 +339,7 @@ test('a start behind a line that is cut for a day tells once that its budget is 
 
 test('whoever is silent, no address is asked twice within 16 s at a start', (t) => {
   const profile = { ...profiles['public-nict'], jitterPermille: 0, budgetPerHour: 1000 };
-  for (let seed = 1; seed <= 50; seed++) {
+  for (let seed = 1; seed <= runs(50); seed++) {
     const random = new Random(seed);
     const polling = new SourcePolling(profile, undefined, 0n, 0n);
     polling.setAddresses(['a', 'b', 'c', 'd'].slice(0, 2 + (seed % 3)));
@@ -372,7 +373,7 @@ test('a start that has heard both of its addresses asks the one that is left no 
 
 test('after a disruption the next question does not wait for the ordinary interval: time is back within 70 s', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= runs(10); seed++) {
     const world = new SimulatedWorld({ seed, profile: profiles['public-nict'], addresses });
     world.run(2n * HOUR + BigInt(seed) * 25n * NS_PER_S);
     world.input({ kind: 'suspended', forNs: NS_PER_S });
@@ -555,7 +556,7 @@ test('behind a long way a clock whose budget is used up by an outage keeps its t
 
 test('after an outage that was too long the new, rough line accuses no sample, although the oscillator is known', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2', '192.0.2.3'];
-  for (let seed = 1; seed <= 100; seed++) {
+  for (let seed = 1; seed <= runs(100); seed++) {
     const world = new SimulatedWorld({ seed, profile: profiles['public-nict'], addresses });
     world.ratePpb = 5_000n;
     world.server().path = symmetricPath(4_000_000n, 3_000_000n);
@@ -725,7 +726,7 @@ test('a time that was served far ahead of the reference is told each time that i
 });
 
 test('what was served between the last look and a disruption is not served again', (t) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= runs(10); seed++) {
     const world = new SimulatedWorld({ seed });
     world.server().path = symmetricPath(35_000_000n, 1_000_000n);
     world.server().error = 2n * NS_PER_S + BigInt(seed) * 20_000_000n;

@@ -2,6 +2,7 @@
 
 import test from 'ava';
 import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
+import { relativeCost } from '../../support/relative-cost.js';
 
 const fault = (text: string): string => {
   try {
@@ -42,9 +43,10 @@ test('twenty thousand brackets ended the process', (t) => {
 });
 
 test('a map of many keys took minutes', (t) => {
-  const started = process.cpuUsage();
-  t.is(fault(Array.from({ length: 20_000 }, (_, i) => `key${i}: value`).join('\n')), 'none');
-  t.true(process.cpuUsage(started).user < 20_000_000);
+  const cost = relativeCost(() => {
+    t.is(fault(Array.from({ length: 20_000 }, (_, i) => `key${i}: value`).join('\n')), 'none');
+  });
+  t.true(cost < 200, String(cost));
 });
 
 test('faults are one sentence with the line', (t) => {

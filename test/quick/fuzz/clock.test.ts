@@ -2,10 +2,11 @@
 import test from 'ava';
 import { clockTargets } from '../../support/fuzz/clock-targets.js';
 import { fuzz } from '../../support/fuzz/target.js';
+import { runs } from '../../support/runs.js';
 
 for (const target of clockTargets) {
   test(`${target.name}: no throw but the typed verdict, no false statement`, (t) => {
-    const report = fuzz(target, 5_000, 20_261_124);
+    const report = fuzz(target, runs(5_000, 1_000), 20_261_124);
     t.is(report.failure?.input, undefined, String(report.failure?.error));
     t.true(report.outcomes.size >= 2, 'the inputs must reach more than one outcome');
     t.log([...report.outcomes].map(([outcome, count]) => `${outcome} ${count}`).join(', '));

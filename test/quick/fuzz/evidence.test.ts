@@ -1,11 +1,12 @@
 import test from 'ava';
 import { evidenceTargets } from '../../support/fuzz/evidence-targets.js';
 import { fuzz } from '../../support/fuzz/target.js';
+import { runs } from '../../support/runs.js';
 
 for (const target of evidenceTargets) {
-  test(`${target.name}: 5,000 damaged files are refused, or say what was signed`, (t) => {
-    const { failure, outcomes } = fuzz(target, 5_000, 1);
+  test(`${target.name}: damaged files are refused, or say what was signed`, (t) => {
+    const { failure, outcomes } = fuzz(target, runs(5_000), 1);
     t.is(failure, null);
-    t.true((outcomes.get('refused') ?? 0) > 1_000);
+    t.true((outcomes.get('refused') ?? 0) > runs(1_000));
   });
 }

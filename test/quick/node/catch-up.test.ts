@@ -4,6 +4,7 @@ import test, { type ExecutionContext } from 'ava';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { doorsOf } from '../../support/node/served.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
+import { runs } from '../../support/runs.js';
 
 const firstIndex = (node: SmallNode): number => node.core?.raft.status().firstIndex ?? 0;
 const applied = (node: SmallNode): number => node.core?.raft.status().appliedIndex ?? 0;
@@ -106,7 +107,7 @@ test('a node whose ledger was lost after its log was trimmed pulls all of it', (
 
 test('a crash at any moment of catching up resumes or begins again', (t) => {
   // Few bytes a second, so that there is a moment between any two steps.
-  for (let seed = 10; seed < 16; seed++) {
+  for (let seed = 10; seed < runs(16, 12); seed++) {
     const cluster = new SmallCluster(seed, { pullRate: 400_000 });
     const away = leaveBehind(cluster, 1200, 100);
     for (let crash = 0; crash < 4; crash++) {

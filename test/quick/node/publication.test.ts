@@ -1,5 +1,6 @@
 import test from 'ava';
 import { Publication } from '../../../src/node/publication.js';
+import { relativeCost } from '../../support/relative-cost.js';
 
 test('thousands who wait for a checkpoint and give up together do not hold the node up', (t) => {
   const untouched = null as never;
@@ -7,8 +8,9 @@ test('thousands who wait for a checkpoint and give up together do not hold the n
   const cancellations = Array.from({ length: 30_000 }, () =>
     publication.whenPublished(1, () => t.fail('nothing was published')),
   );
-  const began = process.cpuUsage();
-  for (const cancel of cancellations) cancel();
-  // Milliseconds; many seconds if each had to look at all the others.
-  t.true(process.cpuUsage(began).user < 1_000_000);
+  const cost = relativeCost(() => {
+    for (const cancel of cancellations) cancel();
+  });
+  // Far more if each had to look at all the others.
+  t.true(cost < 10, String(cost));
 });

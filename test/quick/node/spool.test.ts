@@ -14,6 +14,7 @@ import { monoNs, taiNs } from '../../../src/time/types.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { Random } from '../../support/verify/random.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { runs } from '../../support/runs.js';
 
 const second = 1_000_000_000n;
 
@@ -143,7 +144,7 @@ test('a record whose fate is unknown is proposed until it is answered for, and s
 });
 
 test('killed at any point and started again: every record once, in order', (t) => {
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = 1; seed <= runs(300); seed++) {
     const random = new Random(seed);
     const cluster = new FakeCluster();
     let spool = cluster.start();

@@ -8,11 +8,11 @@ import test from 'ava';
 import { readPkcs12 } from '../../../src/pki/pkcs12.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
-if (!hasOpenssl) console.log('skipped: PKCS#12 files of openssl (package openssl is not installed)');
 const withOpenssl = hasOpenssl ? test : test.skip;
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-pkcs12-'));
-test.after.always(() => rmSync(directory, { recursive: true }));
+// Not a hook: ava runs none when every test of the file is skipped.
+process.on('exit', () => rmSync(directory, { recursive: true }));
 const openssl = (...args: readonly string[]): Buffer =>
   execFileSync('openssl', args, { cwd: directory, stdio: ['ignore', 'pipe', 'pipe'] });
 

@@ -8,6 +8,7 @@ import { encodeMembership, incarnationOf } from '../../../src/raft/membership.js
 import type { Learner, Membership, Voter } from '../../../src/raft/membership.js';
 import { logIndex, nodeId, term } from '../../../src/raft/types.js';
 import { incarnation, messages, sender, tag } from '../../support/raft/every-message.js';
+import { runs } from '../../support/runs.js';
 
 for (const [at, message] of messages.entries()) {
   const length = encodeMessage(sender, message).length;
@@ -127,13 +128,13 @@ test('a stolen leader ended every node for good with a membership that can be re
   t.false(decodes({ ...sound, retired }), 'more are retired than are remembered');
 });
 
-test('100,000 garbled messages decode or are refused, and never throw; what decodes encodes to the same bytes', (t) => {
+test('garbled messages decode or are refused, and never throw; what decodes encodes to the same bytes', (t) => {
   const prng = new Prng(4242);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
   const encoded = messages.map((message) => encodeMessage(sender, message));
   let refused = 0;
   let changed = 0;
-  for (let round = 0; round < 100_000; round++) {
+  for (let round = 0; round < runs(100_000); round++) {
     const bytes = Uint8Array.from(encoded[pick(encoded.length)] ?? []);
     for (let flips = 0; flips <= pick(3); flips++) bytes[10 + pick(bytes.length - 10)] = pick(256);
     const decoded = decodeMessage(tag, bytes);
@@ -146,6 +147,6 @@ test('100,000 garbled messages decode or are refused, and never throw; what deco
       if (again.length !== bytes.length || again.some((byte, at) => byte !== bytes[at])) changed++;
     }
   }
-  t.true(refused > 10_000);
+  t.true(refused > runs(10_000));
   t.is(changed, 0, 'one message, one encoding');
 });

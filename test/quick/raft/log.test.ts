@@ -8,6 +8,7 @@ import { Prng } from '../../../src/raft/core/prng.js';
 import { PersistGather } from '../../../src/raft/gather.js';
 import type { LogBatch } from '../../../src/raft/storage.js';
 import { logIndex, term, type Entry } from '../../../src/raft/types.js';
+import { runs } from '../../support/runs.js';
 
 const entry = (index: number, of: number, time = 0n): Entry => ({
   index: logIndex(index),
@@ -69,11 +70,11 @@ test('what contradicts the log is an invariant broken, not a silent repair', (t)
   t.throws(() => log.append([entry(2, 1, 6n)]), { instanceOf: InvariantError });
 });
 
-test('2,000 random histories of append, truncate and evict agree with a plain array', (t) => {
+test('random histories of append, truncate and evict agree with a plain array', (t) => {
   const prng = new Prng(7);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
   let checked = 0;
-  for (let round = 0; round < 2000; round++) {
+  for (let round = 0; round < runs(2000); round++) {
     const log = new RaftLog(empty, null);
     const model: Entry[] = [];
     let current = 1;
@@ -97,7 +98,7 @@ test('2,000 random histories of append, truncate and evict agree with a plain ar
       checked += agree(log, model) ? 1 : 0;
     }
   }
-  t.is(checked, 50_000);
+  t.is(checked, runs(50_000));
 });
 
 function agree(log: RaftLog, model: readonly Entry[]): boolean {
@@ -144,10 +145,10 @@ function write(disk: Entry[], batch: LogBatch): void {
   }
 }
 
-test('5,000 gathered writes leave the same disk as the writes one by one', (t) => {
+test('gathered writes leave the same disk as the writes one by one', (t) => {
   const prng = new Prng(11);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
-  for (let round = 0; round < 5000; round++) {
+  for (let round = 0; round < runs(5000); round++) {
     const plain: Entry[] = [];
     const merged: Entry[] = [];
     let current = 1;
@@ -164,10 +165,9 @@ test('5,000 gathered writes leave the same disk as the writes one by one', (t) =
       }
       write(merged, gather.take().batch);
     }
-    if (plain.length !== merged.length || plain.some((one, at) => one !== merged[at])) {
-      t.fail(`round ${round} differs`);
-      return;
-    }
+    t.false(
+      plain.length !== merged.length || plain.some((one, at) => one !== merged[at]),
+      `round ${round} differs`,
+    );
   }
-  t.pass();
 });

@@ -22,6 +22,7 @@ import {
 import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
 import { incarnationNamed, staging, standby, voter, votersNamed } from '../../support/raft/members.js';
 import { quorumsIntersect } from '../../support/raft/naive-members.js';
+import { runs } from '../../support/runs.js';
 
 // From dist/test/support/raft back to the source tree.
 const golden = new URL('../../../../test/fixtures/formats/raft-membership', import.meta.url);
@@ -47,7 +48,7 @@ test('a membership comes back from its bytes, which are those of the golden file
   t.deepEqual(decodeMembership(encodeMembership(votersNamed(['n1']))), votersNamed(['n1']));
 });
 
-test('every proper prefix, another version and 20,000 garbled memberships are refused or read, and nothing else', (t) => {
+test('every proper prefix, another version and garbled memberships are refused or read, and nothing else', (t) => {
   const bytes = encodeMembership(everything);
   for (let length = 0; length < bytes.length; length++) {
     t.throws(() => decodeMembership(bytes.subarray(0, length)), { code: 'RAFT_MEMBERSHIP_FORMAT' });
@@ -55,7 +56,7 @@ test('every proper prefix, another version and 20,000 garbled memberships are re
   t.throws(() => decodeMembership(Uint8Array.of(2, ...bytes.subarray(1))), { message: /version 2/ });
   t.throws(() => decodeMembership(Uint8Array.of(...bytes, 0)), { code: 'RAFT_MEMBERSHIP_FORMAT' });
   const prng = new Prng(99);
-  for (let round = 0; round < 20_000; round++) {
+  for (let round = 0; round < runs(20_000); round++) {
     const garbled = Uint8Array.from(bytes);
     for (let flips = 0; flips < 3; flips++)
       garbled[Math.floor(prng.between(0, bytes.length))] = prng.nextUint32() & 0xff;
@@ -123,7 +124,7 @@ test('other priorities of the same voters are one step, after which nobody is re
   t.deepEqual(firstStep(three, wanted), { ...three, voters: wanted.voters });
 });
 
-test('20,000 random changes: each step is legal, keeps an intersection with the one before, and ends at the target', (t) => {
+test('random changes: each step is legal, keeps an intersection with the one before, and ends at the target', (t) => {
   const prng = new Prng(20261124);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
   let membership = three;
@@ -177,12 +178,12 @@ class NaiveLog {
   }
 }
 
-test('10,000 random logs: the membership in effect and the stable one are those of a naive model', (t) => {
+test('random logs: the membership in effect and the stable one are those of a naive model', (t) => {
   const prng = new Prng(7);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
   const base: MembershipAt = { index: logIndex(0), membership: three };
   let differing = 0;
-  for (let round = 0; round < 10_000; round++) {
+  for (let round = 0; round < runs(10_000); round++) {
     const log = new MembershipLog(base, [], nodeId('n1'), incarnationNamed('n1'));
     const naive = new NaiveLog(base);
     let last = 0;

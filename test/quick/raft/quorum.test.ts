@@ -4,6 +4,7 @@ import test from 'ava';
 import { Prng } from '../../../src/raft/core/prng.js';
 import { majority, quorumValue, unanimousResult, voteResult } from '../../../src/raft/core/quorum.js';
 import { nodeId, type NodeId } from '../../../src/raft/types.js';
+import { runs } from '../../support/runs.js';
 
 const ids = (count: number, from = 1): NodeId[] =>
   Array.from({ length: count }, (_, at) => nodeId(`n${at + from}`));
@@ -64,11 +65,11 @@ function naiveVote(
   return couldWin(true) ? 'pending' : 'lost';
 }
 
-test('50,000 random configurations agree with the naive models', (t) => {
+test('random configurations agree with the naive models', (t) => {
   const prng = new Prng(20260501);
   const pick = (below: number): number => Math.floor(prng.between(0, below));
   let differing = 0;
-  for (let round = 0; round < 50_000; round++) {
+  for (let round = 0; round < runs(50_000); round++) {
     const sets = Array.from({ length: 1 + pick(2) }, () => ids(1 + pick(7), 1 + pick(3)));
     const values = new Map<NodeId, number>();
     const votes = new Map<NodeId, boolean>();

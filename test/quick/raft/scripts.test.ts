@@ -36,7 +36,6 @@ for (const name of stories) {
     const story = readFileSync(file, 'utf8');
     const happened = replay(story);
     if (process.env['REWRITE'] === '1') writeFileSync(file, happened);
-    else t.is(happened, story);
-    t.pass();
+    t.is(happened, readFileSync(file, 'utf8'));
   });
 }

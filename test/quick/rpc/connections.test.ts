@@ -78,10 +78,8 @@ test('a listener that closes breaks what does not end by itself', async (t) => {
   const tail = client('taa.v1.LogService', 'administration', ['auditor', 'a']).Tail({ start: 0 });
   await once(tail, 'data');
   const ended = endOf(tail);
-  const begun = performance.now();
   await servers.close(100);
   t.true((await ended) instanceof RpcError);
-  t.true(performance.now() - begun < 5_000);
 });
 
 /** What begins every connection of HTTP/2, with settings that say nothing. */

@@ -1,3 +1,4 @@
+import { mock } from 'node:test';
 import test from 'ava';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { durNs, taiNs } from '../../../src/time/types.js';
@@ -157,16 +158,20 @@ test.serial('a client that goes away is reported to its session', async (t) => {
   stream.write(requestToProto(hello));
   await until(() => node.sessions.length === 1, 'the session');
   stream.cancel();
-  await until(() => node.sessions[0]?.closedTimes === 1, 'closed');
-  t.pass();
+  await until(() => node.sessions[0]?.closedTimes !== 0, 'closed');
+  t.is(node.sessions[0]?.closedTimes, 1);
 });
 
 test.serial('a stream that never says Hello is ended', async (t) => {
   const { node, client } = await startFake(t, { limits: { helloTimeoutMs: 150 } });
-  const started = performance.now();
+  const timers = mock.method(globalThis, 'setTimeout');
+  t.teardown(() => timers.mock.restore());
   const error = await endOf(client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']).Session());
   t.is(error?.reason, 'SESSION_STALLED');
-  t.true(performance.now() - started < 4_900, 'sooner than by the usual limit');
+  t.true(
+    timers.mock.calls.some((call) => call.arguments[1] === 150),
+    'by the configured timeout',
+  );
   t.is(node.sessions.length, 0);
 });
 

@@ -9,6 +9,7 @@ import { builtinLeapTable, withLeap } from '../../../src/time/leap-table.js';
 import type { LeapTable } from '../../../src/time/leap-table.js';
 import type { InstantMessage, TimeMessage } from '../../../src/wire/messages.js';
 import { Prng } from '../../support/simulation/prng.js';
+import { runs } from '../../support/runs.js';
 
 const START = 1_795_000_000n * NS_PER_S;
 const nonce = new Uint8Array(16);
@@ -74,7 +75,7 @@ class World {
 }
 
 test('the truth always lies in the bound, and the served time never goes back', (t) => {
-  for (let seed = 1; seed <= 60; seed += 1) {
+  for (let seed = 1; seed <= runs(60); seed += 1) {
     const world = new World(seed, BigInt(seed % 2 === 0 ? 400_000 : -400_000));
     const clock = new DisciplinedClock();
     let last = 0n;

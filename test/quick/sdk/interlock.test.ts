@@ -5,6 +5,7 @@ import { Interlock, InterlockClosedError } from '../../../src/sdk/core/interlock
 import type { ClosedCode, LocalClocks, StoredStop } from '../../../src/sdk/core/interlock.js';
 import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../../src/time/types.js';
 import { Prng } from '../../support/simulation/prng.js';
+import { runs } from '../../support/runs.js';
 
 const LEASE = 3n * NS_PER_S;
 const CADENCE = durNs(50n * NS_PER_MS);
@@ -349,7 +350,7 @@ interface Model {
 const allowed = ({ stop, confirmed, disagrees }: Model): boolean => confirmed && !stop && !disagrees;
 
 test('whatever happens in whatever order, it opens only by a pass of this epoch with no stop standing', (t) => {
-  for (let seed = 1; seed <= 300; seed += 1) {
+  for (let seed = 1; seed <= runs(300); seed += 1) {
     const random = new Prng(seed);
     const stored: StoredStop = random.chance(0.2)
       ? { kind: 'stop', stop: { order: 1, reason: 'kept' } }

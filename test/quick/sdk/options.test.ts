@@ -202,8 +202,7 @@ for (const { what, change, code, says } of wrong) {
 }
 
 test('the largest rate error that the message names was refused', async (t) => {
-  await connect({ ...clientOptions(t, cluster, nowhere), rateErrorPpb: 1e8 }).close();
-  t.pass();
+  await t.notThrowsAsync(() => connect({ ...clientOptions(t, cluster, nowhere), rateErrorPpb: 1e8 }).close());
 });
 
 test('a full disk is told by connect, with path and cause, not by audits that permit nothing', (t) => {

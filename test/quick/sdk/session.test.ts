@@ -5,6 +5,7 @@ import { durNs } from '../../../src/time/types.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { gaps, rarelyAudited, scene } from '../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../support/sdk/virtual-cluster.js';
+import { runs } from '../../support/runs.js';
 
 test('a TSA starts closed, learns the time, is audited and opens within a second', (t) => {
   const { cluster, tsa } = scene();
@@ -113,7 +114,7 @@ test('after close nothing is issued or sent any more', (t) => {
 
 test('through any order of faults it never issues while a stop stands or beyond a lease', (t) => {
   let issued = 0;
-  for (let seed = 1; seed <= 40; seed += 1) {
+  for (let seed = 1; seed <= runs(40); seed += 1) {
     const random = new Prng(seed);
     const cluster = new VirtualCluster();
     let tsa = new VirtualTsa(cluster, { seed });
@@ -173,7 +174,7 @@ test('through any order of faults it never issues while a stop stands or beyond 
     run(cluster, 40n * S);
     t.is(tsa.state, 'open', `seed ${seed}, when all is well again`);
   }
-  t.true(issued > 1_000, 'and it did issue in between');
+  t.true(issued > runs(1_000), 'and it did issue in between');
 });
 
 test('a TSA whose store another program uses has no session until that program has ended', (t) => {

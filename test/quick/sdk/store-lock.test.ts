@@ -77,12 +77,11 @@ test('a client that was closed went on watching a program that had died elsewher
   const place = directoryFor(t);
   await lockOf(t, place, QUICK, elsewhere('gone')).take();
   const before = readFileSync(join(place, 'LOCK'), 'utf8');
-  const use = new SoleUse(new StoreLock(place, { ...QUICK, silentMs: 20_000 }), () => undefined);
+  const use = new SoleUse(new StoreLock(place, { ...QUICK, silentMs: 3_600_000 }), () => undefined);
   void use.start();
   await delay(100);
-  const asked = performance.now();
+  // A client that went on watching would not return for an hour.
   await use.close();
-  t.true(performance.now() - asked < 5_000);
   t.is(readFileSync(join(place, 'LOCK'), 'utf8'), before, 'it is not known to be gone');
 });
 

@@ -2,8 +2,9 @@
 import test from 'ava';
 import { describeWithClerk } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
+import { runs } from '../../support/runs.js';
 
-const SEEDS = 24;
+const SEEDS = runs(24, 12);
 
 test('contacts, erasures, interruptions and entries leave all nodes alike, and the service goes on', (t) => {
   const seen = new Set<string>();

@@ -44,6 +44,7 @@ import {
   incarnation,
 } from '../../support/store/golden.js';
 import { asked, entries, hardState, plain, seeded, temporaryDirectory } from '../../support/store/harness.js';
+import { runs } from '../../support/runs.js';
 
 const pathOf = (name: string): string =>
   fileURLToPath(new URL(`../../../../test/fixtures/formats/store/${name}`, import.meta.url));
@@ -130,18 +131,17 @@ test('a sealed value is opened under its own key only, and with none of its bits
   }
 });
 
-test('blocks of random entries read back, and 2,000 random changes are all refused', (t) => {
+test('blocks of random entries read back, and random changes are all refused', (t) => {
   const random = seeded(3);
   const list = entries(2 ** 32, 2 ** 32 + 20, 2 ** 33);
   const value = Uint8Array.from(encodeBlock(NO_HASH, list).value);
   t.deepEqual(plain(decodeBlock(value)?.entries ?? []), plain(list));
-  for (let i = 0; i < 2000; i++) {
+  for (let i = 0; i < runs(2000); i++) {
     const changed = value.slice(0, random(8) === 0 ? random(value.length) : value.length);
     const at = random(changed.length + 1);
     changed[at] = (changed[at] ?? 0) + 1 + random(255);
-    if (decodeBlock(changed) !== null && !Buffer.from(changed).equals(value)) return t.fail(`change ${i}`);
+    t.false(decodeBlock(changed) !== null && !Buffer.from(changed).equals(value), `change ${i}`);
   }
-  t.pass();
 });
 
 test('a record of a later version is refused, not guessed at', async (t) => {

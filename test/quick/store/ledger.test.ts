@@ -514,11 +514,10 @@ test('any flipped bit of the witness file is made good by the twin copy or refus
       flipped[at] = (flipped[at] ?? 0) ^ (1 << (bit & 7));
       writeFileSync(path, flipped);
       const opened = await openWitnessFile(path, incarnation, { readOnly: true });
-      if ((await load(opened))?.size !== 3) return t.fail(`page ${page} bit ${bit}: an older state`);
+      t.is((await load(opened))?.size, 3, `page ${page} bit ${bit}: an older state`);
       await opened.close();
     }
   }
-  t.pass();
 });
 
 test('every moment of a torn write leaves the state before or after it, and opening makes four copies again', async (t) => {

@@ -15,6 +15,7 @@ import {
   type Summed,
   type Track,
 } from '../../support/time/transfer-files.js';
+import { relativeCost } from '../../support/relative-cost.js';
 
 const one: Track = { satellite: 7, mjd: 61_000, start: '001800', refSys: -123 };
 const tracks = [7, 8, 9, 10].map((satellite): Track => ({ ...one, satellite }));
@@ -166,10 +167,10 @@ test('Circular T: every node reads it while it applies the entry, so one with th
     return `From ${year} May ${day}, 0h UTC, TAI-UTC = 37 s.`;
   });
   const text = `${circularT('before437', 456, 61_037, [nictRow])}\n${lines.join('\n')}\n`;
-  const before = process.cpuUsage();
-  t.throws(() => circular(text), { message: /TAI-UTC from more than 16 dates/ });
-  const { user } = process.cpuUsage(before);
-  t.true(user < 1_000_000, `${user} us of processor time`);
+  const cost = relativeCost(() => {
+    t.throws(() => circular(text), { message: /TAI-UTC from more than 16 dates/ });
+  });
+  t.true(cost < 15, String(cost));
 });
 
 // ---- leap seconds --------------------------------------------------------------------------------------------------

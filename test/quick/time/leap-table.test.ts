@@ -64,14 +64,10 @@ test('a printed table is read back, also when #h words lost their leading zeros'
   t.true(zeros > 0);
 });
 
-test('the system file, where there is one, has a good check word', (t) => {
-  const path = '/usr/share/zoneinfo/leap-seconds.list';
-  if (!existsSync(path)) {
-    t.log(`${path} is absent; the printed table above stands for it`);
-    t.pass();
-    return;
-  }
-  const table = parseLeapTable(readFileSync(path, 'utf8'), path);
+const systemFile = '/usr/share/zoneinfo/leap-seconds.list';
+
+(existsSync(systemFile) ? test : test.skip)('the file of the package tzdata has a good check word', (t) => {
+  const table = parseLeapTable(readFileSync(systemFile, 'utf8'), systemFile);
   t.is(taiMinusUtcAt(parseUtc('2026-01-01T00:00:00Z', table) ?? taiNs(0n), table), 37);
 });
 

@@ -13,6 +13,7 @@ import {
 } from '../../support/time/transfer-files.js';
 import type { CircularTLayout, Track } from '../../support/time/transfer-files.js';
 import { Random } from '../../support/verify/random.js';
+import { relativeCost } from '../../support/relative-cost.js';
 
 const one: Track = { satellite: 7, mjd: 61_000, start: '001800', refSys: -123 };
 
@@ -208,17 +209,22 @@ test('Circular T: what is refused', (t) => {
 test('half a megabyte of blanks is answered at once, in one line as in many', (t) => {
   const title = 'CGGTTS     GENERIC DATA FORMAT VERSION = 2E\n';
   const section = 'CIRCULAR T 456\n1 - X\n MJD 61037\n';
-  const began = process.cpuUsage();
-  for (const rules of ['definition', 'practice'] as const) {
-    for (const blanks of [' '.repeat(500_000), `${' '.repeat(990)}\nA`.repeat(500), ' \n'.repeat(250_000)]) {
-      t.throws(() => parseCggtts(`${title}A${blanks}`, rules), { instanceOf: TimeTransferError });
-      t.throws(() => parseCircularT(`${section}A${blanks}`, 'NICT', rules), {
-        instanceOf: TimeTransferError,
-      });
-      t.throws(() => parseLeapTable(`#h a${blanks}b`, '', rules), { instanceOf: LeapTableError });
+  const cost = relativeCost(() => {
+    for (const rules of ['definition', 'practice'] as const) {
+      for (const blanks of [
+        ' '.repeat(500_000),
+        `${' '.repeat(990)}\nA`.repeat(500),
+        ' \n'.repeat(250_000),
+      ]) {
+        t.throws(() => parseCggtts(`${title}A${blanks}`, rules), { instanceOf: TimeTransferError });
+        t.throws(() => parseCircularT(`${section}A${blanks}`, 'NICT', rules), {
+          instanceOf: TimeTransferError,
+        });
+        t.throws(() => parseLeapTable(`#h a${blanks}b`, '', rules), { instanceOf: LeapTableError });
+      }
     }
-  }
-  t.true(process.cpuUsage(began).user < 2_000_000, 'microseconds; it was minutes');
+  });
+  t.true(cost < 30, String(cost));
 });
 
 test('decimals are exact', (t) => {

@@ -97,17 +97,14 @@ test('the calendar agrees with the platform on every day from 1600 to 2400', (t)
   for (let day = daysFromCivil(1600, 1, 1); day < daysFromCivil(2400, 1, 1); day++) {
     date.setTime(day * 86_400_000);
     const civil = civilFromDays(day);
-    if (
+    t.false(
       civil.year !== date.getUTCFullYear() ||
-      civil.month !== date.getUTCMonth() + 1 ||
-      civil.day !== date.getUTCDate() ||
-      daysFromCivil(civil.year, civil.month, civil.day) !== day
-    ) {
-      t.fail(`day ${day}`);
-      return;
-    }
+        civil.month !== date.getUTCMonth() + 1 ||
+        civil.day !== date.getUTCDate() ||
+        daysFromCivil(civil.year, civil.month, civil.day) !== day,
+      `day ${day}`,
+    );
   }
-  t.pass();
 });
 
 test('before 1970 and at the ends of the range', (t) => {
@@ -123,11 +120,10 @@ test('random instants survive the round trip', (t) => {
     state = (state * 6_364_136_223_846_793_005n + 1_442_695_040_888_963_407n) & (2n ** 64n - 1n);
     const tai = taiNs(63_072_010n * NS_PER_S + (state % (5_000_000_000n * NS_PER_S)));
     for (const table of [builtinLeapTable, positive, negative]) {
-      if (parseUtc(formatUtc(tai, table), table) !== tai || parseUtc(formatJst(tai, table), table) !== tai) {
-        t.fail(`${tai.toString()} → ${formatUtc(tai, table)}`);
-        return;
-      }
+      t.false(
+        parseUtc(formatUtc(tai, table), table) !== tai || parseUtc(formatJst(tai, table), table) !== tai,
+        `${tai.toString()} → ${formatUtc(tai, table)}`,
+      );
     }
   }
-  t.pass();
 });

@@ -32,6 +32,7 @@ import {
   testPolicy,
 } from '../../support/verify/log-keys.js';
 import { Random, text, unhex } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 const checkpoint: Checkpoint = { origin: ORIGIN, size: 1234, root: sha256(text('root')) };
 
@@ -294,7 +295,7 @@ test('fuzz: mutated notes and proofs are read or refused by NoteError, and never
   const note = signedNote(checkpoint, ['tokyo', 'osaka'], ['osaka']);
   const proof = formatTlogProof({ index: 3, path: [checkpoint.root], checkpoint: note });
   let verified = 0;
-  for (let i = 0; i < 20_000; i++) {
+  for (let i = 0; i < runs(20_000); i++) {
     const mutated = mutate(random, i % 4 === 0 ? proof : note);
     attempt(() => parseTlogProof(mutated));
     attempt(() => parseNote(mutated));

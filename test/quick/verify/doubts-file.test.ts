@@ -22,6 +22,7 @@ import { clusterId, S, START } from '../../support/authority/cluster.js';
 import { clockChange } from '../../support/authority/doubt-stories.js';
 import { AuditedDevice, DAY } from '../../support/verify/audited-device.js';
 import { Random, text } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 // ---- the decision --------------------------------------------------------------------------------------------------
 
@@ -236,7 +237,7 @@ test('no changed or cut doubts file verifies with other contents, and none throw
   world.wait(5n * S);
   const file = await world.file();
   const [honest, random] = [world.verify(file), new Random(35)];
-  for (let round = 0; round < 300; round++) {
+  for (let round = 0; round < runs(300); round++) {
     const changed = file.slice(0, round % 10 === 0 ? random.below(file.length) : file.length);
     const place = random.below(file.length);
     changed[place] = (changed[place] ?? 0) ^ (1 << random.below(8));

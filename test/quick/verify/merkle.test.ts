@@ -9,6 +9,7 @@ import {
 } from '../../../src/verify/log/merkle.js';
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { Random, hex, unhex } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 /** The test tree of the Certificate Transparency reference implementation. */
 const ctLeaves = [
@@ -69,17 +70,20 @@ test('every inclusion proof of every tree up to 70 leaves verifies, and for no o
     for (let index = 0; index < size; index++) {
       const leaf = leafHash(tree.leaves[index] as Uint8Array);
       const proof = tree.path(index, 0, size);
-      if (!verifyInclusion(index, size, leaf, proof, root)) t.fail(`${index} of ${size}`);
+      t.true(verifyInclusion(index, size, leaf, proof, root), `${index} of ${size}`);
       for (const [wrong, why] of inclusionForgeries(index, size, proof)) {
-        if (verifyInclusion(wrong.index, wrong.size, leaf, wrong.proof, root))
-          t.fail(`${index} of ${size}: ${why}`);
+        t.false(
+          verifyInclusion(wrong.index, wrong.size, leaf, wrong.proof, root),
+          `${index} of ${size}: ${why}`,
+        );
       }
-      if (verifyInclusion(index, size, root, proof, root) && size > 1) t.fail('root as leaf');
-      if (verifyInclusion(index, size, leaf, proof, tree.root(size + 1 > 70 ? 1 : size + 1)) && size > 1)
-        t.fail('root');
+      t.false(verifyInclusion(index, size, root, proof, root) && size > 1, 'root as leaf');
+      t.false(
+        verifyInclusion(index, size, leaf, proof, tree.root(size + 1 > 70 ? 1 : size + 1)) && size > 1,
+        'root',
+      );
     }
   }
-  t.pass();
 });
 
 function* inclusionForgeries(index: number, size: number, proof: Uint8Array[]) {
@@ -151,19 +155,18 @@ test('hashes of a wrong length are refused, never padded', (t) => {
 test('fuzz: no random position, size and proof verifies against a root, and none throws', (t) => {
   const random = new Random(3);
   const tree = randomTree(20);
-  for (let i = 0; i < 20_000; i++) {
+  for (let i = 0; i < runs(20_000); i++) {
     const size = random.below(40);
     const proof = Array.from({ length: random.below(6) }, () =>
       random.bytes(random.below(8) === 0 ? 31 : 32),
     );
-    if (verifyInclusion(random.below(40), size, random.bytes(32), proof, tree.root(20))) t.fail('inclusion');
-    if (
+    t.false(verifyInclusion(random.below(40), size, random.bytes(32), proof, tree.root(20)), 'inclusion');
+    t.false(
       random.below(2) === 0 &&
-      verifyConsistency(random.below(20), 20, proof, random.bytes(32), tree.root(20))
-    )
-      t.fail('consistency');
+        verifyConsistency(random.below(20), 20, proof, random.bytes(32), tree.root(20)),
+      'consistency',
+    );
   }
-  t.pass();
 });
 
 function randomTree(size: number): NaiveTree {

@@ -11,6 +11,7 @@ import {
 import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { ORIGIN, signedNote, testPolicy } from '../../support/verify/log-keys.js';
 import { Random, text } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 const trust = { policy: testPolicy(), verifier: nodeVerifier };
 
@@ -122,7 +123,7 @@ test('a receipt re-derived against a later checkpoint verifies as well', (t) => 
 test('fuzz: any mutation of a receipt is refused with a reason, or is the same receipt to its reader', (t) => {
   const random = new Random(8);
   const bytes = encodeReceipt(bundle);
-  for (let i = 0; i < 3000; i++) {
+  for (let i = 0; i < runs(3000); i++) {
     const mutated = Uint8Array.from(bytes);
     mutated[random.below(mutated.length)] = random.below(256);
     try {
@@ -139,5 +140,4 @@ test('fuzz: any mutation of a receipt is refused with a reason, or is the same r
         [bundle.issuance, bundle.measurement, 90],
       );
   }
-  t.pass();
 });

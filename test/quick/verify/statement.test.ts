@@ -31,6 +31,7 @@ import { born, clusterId, genesisFixture } from '../../support/verify/genesis-fi
 import { Random } from '../../support/verify/random.js';
 import { ms, statement } from '../../support/verify/statement-fixture.js';
 import { hasOpenssl } from '../../support/openssl.js';
+import { runs } from '../../support/runs.js';
 
 const { genesis, issuing, rootDer, authority } = genesisFixture();
 const trust: StatementTrust = { trustAnchors: [rootDer] };
@@ -329,7 +330,7 @@ test('any change of a byte is refused, and garbage never throws', (t) => {
     damaged[at] = (damaged[at] ?? 0) ^ (1 + random.below(255));
     t.false(verifyStatement(damaged, trust, nodeVerifier).ok, `byte ${at}`);
   }
-  for (let i = 0; i < 20_000; i += 1) {
+  for (let i = 0; i < runs(20_000); i += 1) {
     t.false(verifyStatement(random.bytes(random.below(64)), trust, nodeVerifier).ok);
   }
 });

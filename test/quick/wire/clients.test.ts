@@ -54,7 +54,7 @@ test('a client that is not closed does dial again: the test above can fail', asy
   });
   const { connections } = await listen(t, port);
   while (connections() === 0) await pause(20);
-  t.pass();
+  t.true(connections() > 0);
 });
 
 test('a client that is closed before its address is known dials nobody', async (t) => {
@@ -79,6 +79,5 @@ test('a client that is closed during a handshake leaves no connection behind', a
   client.close();
   await answered;
   // The listener is silent: without the break the handshake would wait for ever.
-  await new Promise((resolve) => server.close(resolve));
-  t.pass();
+  t.is(await new Promise((resolve) => server.close(resolve)), undefined);
 });

@@ -14,6 +14,7 @@ import { decodePeerMessage, encodePeerMessage } from '../../../src/wire/peer-mes
 import { ProtobufReader, ProtobufWriter } from '../../../src/wire/protobuf.js';
 import { decodeStatusDetails, encodeStatusDetails } from '../../../src/wire/status-details.js';
 import { Random } from '../../support/verify/random.js';
+import { runs } from '../../support/runs.js';
 
 const loader = (name: string): MessageTypeDefinition<object, object> =>
   packageDefinition()[name] as MessageTypeDefinition<object, object>;
@@ -137,7 +138,7 @@ test('unknown fields of every wire type are passed over', (t) => {
 
 test('the reader is total: any bytes decode or are malformed', (t) => {
   const random = new Random(11);
-  for (let round = 0; round < 20_000; round += 1) {
+  for (let round = 0; round < runs(20_000); round += 1) {
     const bytes = random.bytes(random.below(24));
     for (const decode of [
       decodePeerMessage,
@@ -148,12 +149,10 @@ test('the reader is total: any bytes decode or are malformed', (t) => {
       try {
         decode(bytes);
       } catch (error) {
-        if (!(error instanceof MalformedMessage))
-          t.fail(`${Buffer.from(bytes).toString('hex')}: ${String(error)}`);
+        t.true(error instanceof MalformedMessage, `${Buffer.from(bytes).toString('hex')}: ${String(error)}`);
       }
     }
   }
-  t.pass();
 });
 
 test('a text that is not UTF-8 is malformed', (t) => {

@@ -149,13 +149,12 @@ test('a served time is never before one that was served, nor before the high-wat
   let last = second.reading();
   for (let i = 0; i < 20_000; i++) {
     const next = second.reading();
-    if (next.best < last.best || next.earliest > next.best || next.best > next.latest) {
-      t.fail('went back or left its own bound');
-      return;
-    }
+    t.false(
+      next.best < last.best || next.earliest > next.best || next.best > next.latest,
+      'went back or left its own bound',
+    );
     last = next;
   }
-  t.pass();
 });
 
 test('a clean stop writes the last served time: up to 100 ms of it were missing from the high-water mark', async (t) => {
@@ -174,8 +173,9 @@ test('a clock address that another program holds is reported at the start: the e
   t.teardown(() => holder.close());
   const listen = { host: '127.0.0.1', port: holder.address().port };
   const { events } = await laboratory(t, { peering: { listen, peers: [], votes: true } });
-  await until('the report', () => events.some((e) => e.kind === 'anomaly' && e.code === 'peerSocketFailed'));
-  t.pass();
+  await t.notThrowsAsync(
+    until('the report', () => events.some((e) => e.kind === 'anomaly' && e.code === 'peerSocketFailed')),
+  );
 });
 
 // Serial: it blocks this thread, for which the worker waits, because its memory is written here.
@@ -220,8 +220,7 @@ test('a damaged memory starts the clock quarantined, and says so', async (t) => 
   );
   const { clock: damaged, events } = await laboratory(t, { memoryPath });
   await until('report', () => events.some((e) => e.kind === 'anomaly' && e.code === 'memoryRejected'));
-  await until('quarantined', inState(damaged, 'quarantined'));
-  t.pass();
+  await t.notThrowsAsync(until('quarantined', inState(damaged, 'quarantined')));
 });
 
 test('a memory that is gone from a node that has run before starts the clock quarantined, and says so', async (t) => {

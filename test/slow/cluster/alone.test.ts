@@ -70,8 +70,9 @@ test.serial('every node agrees with the others, in rounds that go on', async (t)
   for (const name of cluster.names)
     await until(`${name} agrees`, async () => (await clockOf(cluster, name)).peers === 'agree');
   const before = Number((await clockOf(cluster, 'osaka')).peerRounds);
-  await until('more rounds', async () => Number((await clockOf(cluster, 'osaka')).peerRounds) >= before + 5);
-  t.pass();
+  await t.notThrowsAsync(
+    until('more rounds', async () => Number((await clockOf(cluster, 'osaka')).peerRounds) >= before + 5),
+  );
 });
 
 test.serial(

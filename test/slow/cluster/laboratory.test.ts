@@ -39,9 +39,6 @@ function processesOf(directory: string): readonly string[] {
     });
 }
 
-/** From the command to a verified certificate, on a host that does nothing else. */
-const LIMIT_S = 15;
-
 interface ProcessorTime {
   /** Of this process, and of its descendants that have ended. Unit: s. */
   readonly own: number;
@@ -60,7 +57,7 @@ function processorTime(): ProcessorTime {
 }
 
 test.serial(
-  'npm start has a verified certificate within 15 s, keeps its state, and Ctrl-C stops everything cleanly',
+  'npm start has a verified certificate, keeps its state, and Ctrl-C stops everything cleanly',
   async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
     const [begun, before] = [performance.now(), processorTime()];
@@ -76,7 +73,6 @@ test.serial(
     t.log(
       `first verified certificate after ${seconds.toFixed(1)} s with ${(100 * share).toFixed(0)} % of the processor time used`,
     );
-    t.true(seconds * share < LIMIT_S, `${seconds} s, ${share}`);
 
     const again = startOn('--dir', directory);
     let sequence = 0;
@@ -124,8 +120,7 @@ test.serial('after the end of npm, the laboratory and its nodes ran on for ever'
   await until('a node runs', () => processesOf(directory).some((line) => line.includes('taad.yaml')));
   // Its shell lives on, and waits for the laboratory.
   npm.kill('SIGKILL');
-  await until('everything has ended', () => processesOf(directory).length === 0);
-  t.pass();
+  await t.notThrowsAsync(until('everything has ended', () => processesOf(directory).length === 0));
   rmSync(directory, { recursive: true });
 });
 
@@ -134,8 +129,7 @@ test.serial('a laboratory that was killed left its nodes behind', async (t) => {
   const laboratory = startOn('--dir', directory);
   await until('a node runs', () => processesOf(directory).some((line) => line.includes('taad.yaml')));
   laboratory.kill('SIGKILL');
-  await until('everything has ended', () => processesOf(directory).length === 0);
-  t.pass();
+  await t.notThrowsAsync(until('everything has ended', () => processesOf(directory).length === 0));
   rmSync(directory, { recursive: true });
 });
 

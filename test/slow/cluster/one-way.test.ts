@@ -55,6 +55,5 @@ test('a node whose inbound port is closed hears the leader and was ready for min
   await append(cluster, OSAKA, 20, 100);
   await until('it says that it does not get what is committed', async () => (await readiness()) !== 'ok\n');
   inbound.heal();
-  await until('it is ready again', async () => (await readiness()) === 'ok\n');
-  t.pass();
+  await t.notThrowsAsync(until('it is ready again', async () => (await readiness()) === 'ok\n'));
 });

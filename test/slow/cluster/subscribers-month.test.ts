@@ -36,6 +36,10 @@ const both = ['yamada', 'acme'] as const;
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-month-'));
 const mailDirectory = mkdtempSync(join(tmpdir(), 'taa-mail-'));
+// Not a hook: ava runs none when every test of the file is skipped.
+process.on('exit', () => {
+  for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
+});
 const holders = new Map<string, Holder>();
 const devices = new Map<string, TsaClient>();
 const heard: Record<Subscriber, Notice[]> = { yamada: [], acme: [] };
@@ -54,7 +58,6 @@ test.after.always(async () => {
   await switchDevicesOff();
   await (cluster as LabCluster | undefined)?.close();
   await (mailServer as MailServer | undefined)?.stop();
-  for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
 });
 
 act('two subscribers bring three devices to a cluster of the first release', async (t) => {

@@ -202,8 +202,7 @@ test.serial('a receipt with one bit flipped closes the interlock and is not stor
   t.true(client.errors.some(({ code }) => code === 'VERIFICATION_FAILED'));
   t.deepEqual([...new CertificateStore(options.store).list()], []);
   cluster.forge = (receipt) => receipt;
-  await client.permitted(60_000);
-  t.pass();
+  await t.notThrowsAsync(client.permitted(60_000));
 });
 
 test.serial('an old receipt shown again opens nothing', async (t) => {

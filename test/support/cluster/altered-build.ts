@@ -36,6 +36,10 @@ export function alteredBuild(
   alterations: readonly Alteration[],
   parts: readonly string[] = ['src', 'cmd'],
 ): AlteredBuild {
+  // First, so that an alteration that no longer fits the code leaves no directory behind.
+  const texts = new Map<string, string>();
+  for (const each of alterations)
+    texts.set(each.file, altered(texts.get(each.file) ?? compiledText(each.file), each));
   const directory = mkdtempSync(join(tmpdir(), 'taa-build-'));
   for (const part of parts)
     cpSync(join(root, 'dist', part), join(directory, 'dist', part), { recursive: true });
@@ -47,10 +51,7 @@ export function alteredBuild(
       join(directory, 'dist', 'cmd', 'taad-joined', 'run.js'),
       "export * from '../taad/run.js';\n",
     );
-  for (const alteration of alterations) {
-    const path = join(directory, 'dist', alteration.file);
-    writeFileSync(path, altered(readFileSync(path, 'utf8'), alteration));
-  }
+  for (const [file, text] of texts) writeFileSync(join(directory, 'dist', file), text);
   return {
     directory,
     taad: join(directory, 'dist', 'cmd', 'taad.js'),
