@@ -28,6 +28,8 @@ export default defineConfig(
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }],
     },
   },
+  // Rules that need types take most of the time of lint. The compiler checks the types of the tests.
+  { files: ['test/**/*.ts'], extends: [tseslint.configs.disableTypeChecked] },
   {
     files: ['**/*.js'],
     languageOptions: {
