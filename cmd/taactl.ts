@@ -10,9 +10,9 @@ const USAGE: typeof exitCodes.usage = 2;
 const interruption = new AbortController();
 let isOutputLost = false;
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  // The command ends like an interrupted one, by itself: it may have a private copy of a ledger to remove.
+  // Abort instead of exiting, so that the command can clean up: it may have a private copy of a ledger to remove.
   interruption.abort();
-  // A reader that closes the pipe (head) has seen enough, and the exit code stays the command's own.
+  // EPIPE means that the reader (such as `head`) has seen enough, so the command keeps its own exit code.
   if (error.code === 'EPIPE' || isOutputLost) return;
   isOutputLost = true;
   process.stderr.write(`taactl: the output could not be written: ${error.message}\n`);
@@ -20,7 +20,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 
 async function run(args: readonly string[], version: string): Promise<number> {
-  // Scripts ask this to see whether the program is there; loading the parser would double the time.
+  // Scripts use --version to test that the program is installed; loading the parser would double the time.
   if (args.length === 1 && args[0] === '--version') {
     process.stdout.write(`${version}\n`);
     return 0;
@@ -43,11 +43,11 @@ async function run(args: readonly string[], version: string): Promise<number> {
       },
     },
   );
-  // A command line that was refused, or only explained, has compiled little of its command.
+  // After a usage error or --help, too little of the command has been compiled to be worth caching.
   if (exitCode !== USAGE && !args.includes('--help')) joined.keep();
   return exitCode;
 }
 
 const ended = await run(process.argv.slice(2), packageVersion());
-// A loss of output counts more, whether it was told before this or is told after it.
+// The exit code for lost output takes precedence, whether it is set before or after this line.
 process.exitCode ??= ended;

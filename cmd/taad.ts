@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 /**
- * The daemon: `taad --config FILE` runs a node, `taad --check-config FILE` says whether it could and what it would survive,
- * `taad backup` and `taad restore` keep its records elsewhere and bring them back,
- * `taad recover` goes on with one member after the majority was lost for good, `taad move-ledger` changes the engine of the ledger.
- * `taad lab` is the laboratory, and `taad build-rocksdb` compiles that engine: both exist in every kind of installation.
+ * The daemon. `taad --config FILE` runs a node, and `--check-config FILE` checks the configuration and which failures it survives. `backup`
+ * and `restore` copy the records, `recover` continues with one member after the majority was lost for good, and `move-ledger` changes the
+ * ledger's engine. `lab` (the laboratory) and `build-rocksdb` exist in every kind of installation.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -16,7 +15,7 @@ import type * as Run from './taad/run.js';
 
 const version = packageVersion();
 
-// The collector of the log may be gone, or its disk full. That must not end a node; later lines are written again.
+// The log collector may be gone, or its disk full. That must not end a node; later lines are still attempted.
 process.stdout.on('error', () => undefined);
 
 const USAGE = `taad --config FILE                            run a node with this configuration file
@@ -72,7 +71,7 @@ async function main(): Promise<void> {
   const [first = '', ...rest] = process.argv.slice(2);
   const isHelp = ['ready', 'backup', 'restore', 'completion'].includes(first) && rest.includes('--help');
   const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
-  // Connections and timers of a laboratory may be left over.
+  // Exit explicitly, because a laboratory may leave connections and timers behind.
   if (tool !== undefined) process.exit(await tool(rest));
   const { command, config, recovery, 'check-config': checked, ...asked } = commandLine();
   if (asked.help === true) {

@@ -38,7 +38,7 @@ function buildIn(folder) {
   const npm = (cwd, ...args) => spawnSync('npm', args, { cwd, stdio: 'inherit', env }).status === 0;
   const isBuilt =
     npm(folder, 'install', '--prefix', folder, '--ignore-scripts', '--no-save', `rocksdb@${version}`) &&
-    // npm brings the driver of the compiler, and has it on the path of what it runs.
+    // npm bundles node-gyp and puts it on the PATH of the commands that it runs.
     npm(sources, 'exec', '--offline', '--call', 'node-gyp rebuild');
   if (!isBuilt) return false;
   const release = join('build', 'Release');

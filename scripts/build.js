@@ -28,7 +28,7 @@ function makeProgramsExecutable() {
   for (const program of Object.values(bin)) chmodSync(join(root, program), 0o755);
 }
 
-/** For reports as PDF. One file of the package and its licence are all that is needed, and all that a release contains of it. */
+/** Copies the font for PDF reports. A release contains only this file of the package, and its licence. */
 function copyFont() {
   const from = join(root, 'node_modules', '@expo-google-fonts', 'biz-udpgothic');
   const to = join(root, 'dist', 'src', 'report', 'rendering');
@@ -36,7 +36,7 @@ function copyFont() {
   copyFileSync(join(from, 'LICENSE_FONT'), join(to, 'BIZUDPGothic-LICENSE.txt'));
 }
 
-/** The console's pages are served as they are. Of uPlot, too, a release contains only what is copied here. */
+/** Copies the console's static files, and the only files of uPlot that a release contains. */
 function copyPages() {
   const from = join(root, 'src', 'console', 'browser');
   const to = join(root, 'dist', 'src', 'console', 'browser');
@@ -59,7 +59,7 @@ function installIsStale() {
   );
 }
 
-/** Written after a compilation without errors, with the time at which it began: whatever has changed since is newer. */
+/** Stamp file of a successful build, dated to the build's start, so that files changed during the build count as newer. */
 const built = join(root, 'dist', '.built');
 
 function isUpToDate() {
@@ -77,14 +77,14 @@ function isUpToDate() {
 }
 
 export function build() {
-  // Not global: this may be a part of `npm install --global`, which says so to every npm below it.
+  // --no-global: this may run inside `npm install --global`, whose setting every nested npm inherits.
   if (installIsStale()) run('npm', ['ci', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund']);
-  // Also after an `npm ci` by hand.
+  // This is also needed after a manual `npm ci`.
   compileOnlyOnRequest();
   if (isUpToDate()) return;
   rmSync(built, { force: true });
   const begun = new Date();
-  // What runs in a browser has other globals, and so a project of its own.
+  // Browser code has different globals, so it is a separate TypeScript project.
   for (const project of [root, join(root, 'src', 'console', 'browser')])
     run(process.execPath, [join(root, 'node_modules', 'typescript-7', 'bin', 'tsc'), '-p', project]);
   run(process.execPath, [join(root, 'scripts', 'bundle.js')]);

@@ -1,11 +1,11 @@
-// A step of the build: what verifies in a browser, each entry with all that it imports as one file.
+// Build step that bundles the in-browser verifiers: each entry point and its imports become one file.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
 const root = join(import.meta.dirname, '..');
 
-/** Browsers have no node:crypto, and their own answers only later, which pure code cannot wait for. */
+/** Substitutes the crypto module: browsers lack node:crypto, and pure code cannot use the asynchronous Web Crypto. */
 const browserCrypto = {
   name: 'browser-crypto',
   setup(build) {
@@ -15,7 +15,7 @@ const browserCrypto = {
   },
 };
 
-/** Below dist/src, and their sources below src. */
+/** Maps output paths below dist/src to their sources below src. */
 const entries = {
   'public/bundles/verify-page': 'public/verify-page.js',
   'public/bundles/status-page': 'public/status-page.js',
@@ -25,7 +25,7 @@ const entries = {
 
 const licence = readFileSync(join(root, 'node_modules', '@noble', 'curves', 'LICENSE'), 'utf8');
 
-// Not minified: whoever is asked to rely on a page can read what it does.
+// The bundles are not minified, so that anyone who relies on a page can read its code.
 await build({
   absWorkingDir: join(root, 'src'),
   entryPoints: entries,

@@ -1,7 +1,7 @@
-// Command lines of scripts that run before anything is compiled; the compiled programs have test/support/command-line.ts.
+// Argument parsing for scripts that run before compilation. Compiled programs use test/support/command-line.ts.
 import { parseArgs } from 'node:util';
 
-/** Parses the command line. Prints the usage and ends the process if that is asked for, or if an option does not exist. */
+/** Parses the command line. On --help or an unknown option, prints the usage and exits. */
 export function readCommandLine(usage, options = {}) {
   try {
     const given = parseArgs({ allowPositionals: true, options: { ...options, help: { type: 'boolean' } } });

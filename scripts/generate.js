@@ -34,7 +34,7 @@ const result = spawnSync(
 if (result.error) throw result.error;
 if (result.status !== 0) process.exit(result.status ?? 1);
 
-// Those at the top describe what grpc-js makes of a package, which nobody asks it for.
+// The top-level files describe the package objects of grpc-js, which are not used.
 for (const name of readdirSync(outDir)) if (name.endsWith('.ts')) rmSync(join(outDir, name));
 // The generator writes the absolute paths of its sources, but the output must not depend on where the repository is.
 for (const name of named(outDir, '.ts')) {

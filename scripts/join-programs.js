@@ -1,6 +1,6 @@
-// Joins the compiled modules of taactl and of a running node, and the packages that they nearly always need, into a few files. Finding and
-// linking hundreds of modules takes longer than asking a cluster for its status, and was half of the start of a node. The modules
-// themselves stay: rare commands and workers, libraries and tests load those.
+// Bundles the compiled modules of taactl and taad, with the packages that they nearly always need, into a few files. Resolving and linking
+// hundreds of modules takes longer than a status call, and would be half of a node's start-up time. The separate modules remain for rare
+// commands and workers, libraries and tests.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '..');
 const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client'];
 const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
 
-/** A module finds its files from where it was compiled, and its workers, too, unless they are joined. */
+/** Plugin that keeps `import.meta` pointing at a module's original location, except in the URLs of bundled workers. */
 const ownPlaces = (folder, workers) => ({
   name: 'own places',
   setup(bundle) {
@@ -31,7 +31,7 @@ const ownPlaces = (folder, workers) => ({
   },
 });
 
-/** These lay out the text of --help. Merely loading them compiles tables of Unicode, so that waits for the first call. */
+/** Plugin that loads the --help layout packages on first use, because loading them compiles Unicode tables. */
 const layoutOnDemand = {
   name: 'layout on demand',
   setup(bundle) {
@@ -49,7 +49,7 @@ const layoutOnDemand = {
 
 const { Root, Service, Type } = createRequire(loader)('protobufjs');
 
-/** @returns its name, and a schema with nothing but the types that it is made of */
+/** @returns the message's full name, and a schema with only the types that it depends on */
 function messageOf(message) {
   const needed = new Set([message]);
   for (const type of needed) {
@@ -65,7 +65,7 @@ function messageOf(message) {
   return [message.fullName, JSON.stringify(schema)];
 }
 
-/** What joined-services.js takes. */
+/** Describes the services in the form that joined-services.js expects. */
 function servicesIn(namespace) {
   if (!(namespace instanceof Service))
     return Object.assign({}, ...(namespace.nestedArray ?? []).map(servicesIn));
@@ -82,11 +82,11 @@ function servicesIn(namespace) {
   };
 }
 
-/** proto/ is parsed now, and not at every start. */
+/** Plugin that parses proto/ at build time instead of at every start. */
 const parsedDefinitions = {
   name: 'parsed definitions',
   setup(bundle) {
-    // Only reflection reads the files, and only then is their parser needed.
+    // Only gRPC reflection reads the .proto files, so their parser is loaded lazily.
     bundle.onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ path, importer }) =>
       basename(importer) === 'definitions.js' ? { path, namespace: 'parser' } : undefined,
     );
@@ -124,14 +124,14 @@ const common = {
   logLevel: 'warning',
 };
 
-/** One script, because cmd/taactl/code-cache.ts keeps the compiled code of one. A command still runs only the modules that it imports. */
+/** Builds a single script, because cmd/taactl/code-cache.ts caches only one. A command still runs only the modules that it imports. */
 async function joinTaactl(outfile) {
   const { outputFiles } = await build({
     ...common,
     entryPoints: ['dist/cmd/taactl/program.js'],
     outfile,
     format: 'cjs',
-    // It never prints a stack.
+    // taactl never prints a stack trace.
     minify: true,
     write: false,
     supported: { 'dynamic-import': false },
@@ -139,18 +139,18 @@ async function joinTaactl(outfile) {
     banner: { js: `'use strict';const joinedUrl = require('node:url').pathToFileURL(__filename).href;` },
     plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(dirname(outfile), [])],
   });
-  // esbuild does this everywhere but in regular expressions. One such character would double the text in memory.
+  // esbuild escapes non-ASCII characters except in regular expressions. A single one would double the script's size in memory.
   const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
   writeFileSync(outfile, outputFiles[0].text.replaceAll(/[\u0080-\uffff]/g, escaped));
 }
 
-/** Every start of a node waits for these. */
+/** These workers are bundled too, because every node start waits for them. */
 const workers = [
   join('dist', 'src', 'clock', 'worker.js'),
   join('dist', 'src', 'host', 'backends', 'history-worker.js'),
 ];
 
-/** Lines and names stay: people read the stack of a fault in the journal. */
+/** taad is not minified, because people read its stack traces in the system log. */
 const joinTaad = (outdir, options) =>
   build({
     ...common,

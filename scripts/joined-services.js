@@ -1,5 +1,5 @@
-// Part of the joined programs: services as grpc-js needs them. A message is set up when it is first sent or received. The
-// loader of gRPC would set up all of them, and their descriptors, too, which only reflection reads.
+// gRPC service definitions for the bundled programs. Each message codec is built on first use, whereas gRPC's loader would build all of
+// them up front, plus the descriptors that only reflection needs.
 
 /**
  * @param services methods by service; each of their messages is its full name and, as JSON, the part of the schema that it needs

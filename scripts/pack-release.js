@@ -1,6 +1,6 @@
-// `npm run pack-release [-- DIR]`: the whole release in one file, taa-VERSION.tgz: programs, libraries, documents, and the packages that
-// they need, as tested. Unlike the result of `npm pack`, it is never without the build, and names no script that npm might run when it is
-// installed: npm has such a script approved. With --deb or --image the same release is packed together with a Node.
+// `npm run pack-release [-- DIR]` packs the whole release as taa-VERSION.tgz: programs, libraries, documents and the tested dependencies.
+// Unlike `npm pack`, it always includes the build and declares no install script, for which npm would ask approval. With --deb or --image,
+// the same release is packed together with a Node runtime.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -43,10 +43,10 @@ async function packWithNode(work) {
     );
   build();
   mkdirSync(destination, { recursive: true });
-  // What is packed must be readable by the account of the service, whoever packs it.
+  // The service account must be able to read the packed files, whatever the packer's umask.
   process.umask(0o022);
   const program = layOutProgram(join(work, 'root'), node);
-  // The image first: the package adds its own files to the same folder.
+  // The image is built first, because the Debian package adds its own files to the same folder.
   if (values.image) console.log(await packImage(program, join(work, 'image'), destination));
   if (values.deb) console.log(await packDeb(program, destination));
 }

@@ -15,7 +15,7 @@ const folder = join(root, 'dist', 'taa-sdk');
 const parts = ['sdk', 'verify'];
 const write = (name, text) => writeFileSync(join(folder, name), text);
 
-/** The definitions that the SDK speaks, as an object: in a bundle no file lies beside the program. */
+/** The SDK's protobuf definitions as JSON, because a bundle has no .proto files beside it. */
 function definitions() {
   const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
   const { Root } = createRequire(loader)('protobufjs');
@@ -37,7 +37,10 @@ const embeddedDefinitions = {
   },
 };
 
-/** Writes program.js. Each part is evaluated when it is first asked for: a verifier does not load gRPC. @returns its source files */
+/**
+ * Writes program.js. Each part is evaluated on first use, so a verifier does not load gRPC.
+ * @returns the bundled source files
+ */
 async function writeProgram() {
   const { build: bundle } = await import('esbuild');
   const getters = parts.map((part) => `get ${part}() { return require('./dist/src/${part}/index.js'); }`);
@@ -60,7 +63,7 @@ async function writeProgram() {
   return Object.keys(metafile.inputs);
 }
 
-/** Names that a part exports: of values and types. */
+/** The names of the values and types that a part exports. */
 async function exportsOf(part) {
   const { default: ts } = await import('typescript');
   const file = join(root, 'dist', 'src', part, 'index.d.ts');
@@ -80,7 +83,7 @@ async function writeTypes() {
   const { compilerOptions } = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8'));
   const entry = join(work, 'entry.d.ts');
   writeFileSync(entry, parts.map((part) => `export * from '../src/${part}/index.js';\n`).join(''));
-  // No exported type needs those of a package. Without them this takes a tenth of the time, and what did need one would not compile.
+  // No exported type depends on a package. Leaving package types out is ten times faster, and such a dependency would not compile.
   const options = { ...compilerOptions, types: [], paths: { '@grpc/grpc-js': ['./outside.d.ts'] } };
   writeFileSync(join(work, 'outside.d.ts'), 'export {};\n');
   const config = join(work, 'tsconfig.json');
@@ -103,7 +106,10 @@ async function writeEntries(part) {
   write(`${part}.d.mts`, types);
 }
 
-/** What the licences of the packages inside ask for. @param sources files that the program consists of */
+/**
+ * The licence notices of the bundled packages.
+ * @param sources the bundled source files
+ */
 function notices(sources) {
   const folders = new Set(
     sources.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
@@ -150,7 +156,7 @@ const guides = {
   'reference/error-reasons.md': 'error-reasons.md',
 };
 
-/** As it reads in this package: with its name in the programs, and without links to pages that are not in it. */
+/** Adapts a guide to this package: rewrites the import name, and drops links to pages that are not included. */
 const asPacked = (path) =>
   readFileSync(join(root, 'docs', path), 'utf8')
     .replaceAll("from 'taa/sdk'", "from 'taa-sdk'")

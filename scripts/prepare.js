@@ -1,4 +1,4 @@
-// npm runs this where it takes the package from git or from a folder. A folder without sources is an installation, and complete.
+// npm runs this script when it installs from git or a folder. A folder without sources is already built.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,5 +1,5 @@
-// The pages of docs/ that say what the program knows, made from its compiled tables. `npm run generate` writes them;
-// test/quick/wire/generated.test.ts fails when one is not current.
+// Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
+// test/quick/wire/generated.test.ts fails when one is out of date.
 import { recordsPage } from './records-page.js';
 import { code, compiled, made, table } from './reference-markdown.js';
 import { configuration, exitCodes, policy } from './reference-settings.js';
@@ -65,7 +65,7 @@ ${table(['Metric', 'Type', 'Meaning'], rows)}
 
 const people = ['admin', 'operator', 'security-officer', 'auditor'];
 
-/** The four roles of people are one word, so that a row shows what is particular to it. */
+/** Abbreviates the four staff roles to "people", so that the differences between rows stand out. */
 const rolesText = (roles) => {
   const others = roles.filter((role) => !people.includes(role));
   const isEverybody = people.every((role) => roles.includes(role));
@@ -149,7 +149,7 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 `;
 }
 
-/** Each page by its name in docs/, as a function that writes it. */
+/** Maps each file name in docs/ to the function that generates its text. */
 export const referencePages = {
   'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,

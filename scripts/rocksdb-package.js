@@ -1,6 +1,8 @@
-// The rocksdb package as this one bundles it (`npm pack`). npm runs the install scripts of bundled packages too, and compiles whatever
-// has a `binding.gyp`. Under Node ≥ 22, where the prebuilt binary of rocksdb does not load, that takes eleven minutes, and without a
-// compiler the whole installation fails. So nothing of it is compiled unasked, and its sources stay behind: `build-rocksdb` fetches them.
+// Prepares the rocksdb package for bundling by `npm pack`.
+//
+// npm runs the install scripts of bundled packages too, and compiles any with a `binding.gyp`. Under Node ≥ 22, where the prebuilt binary
+// does not load, that takes eleven minutes, and fails the installation if there is no compiler. So automatic compilation is disabled and
+// the sources are left out; `build-rocksdb` fetches them.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,7 +15,7 @@ export function compileOnlyOnRequest() {
   const file = join(rocksdbPackage, 'package.json');
   const manifest = JSON.parse(readFileSync(file, 'utf8'));
   delete manifest.scripts;
-  // Not what was compiled here: a tarball is for all platforms.
+  // Locally compiled binaries are excluded, because a tarball must suit all platforms.
   manifest.files = ['*.js', 'prebuilds'];
   writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
   rmSync(recipe);

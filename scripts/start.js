@@ -1,4 +1,4 @@
-// `npm start`: the laboratory, as `taad lab` in an installation. Everything behind it is in cmd/taad/lab.ts and src/lab.
+// `npm start` builds and runs the laboratory, like `taad lab`. The implementation is in cmd/taad/lab.ts and src/lab.
 import { build } from './build.js';
 
 // npm may end while this compiles.

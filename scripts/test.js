@@ -37,7 +37,7 @@ function runGroup({ name, processes, concurrentTests, background }, files) {
   const options = ['--tap', '--timeout', '30m', concurrentTests ? `--concurrency=${processes}` : '--serial'];
   const child = spawn(process.execPath, [ava, ...options, ...files], {
     cwd: root,
-    // taactl keeps its compiled code there, and not in the home of whoever tests.
+    // Keeps taactl's code cache out of the tester's home directory.
     env: { ...process.env, FORCE_COLOR: '0', XDG_CACHE_HOME: join(root, 'node_modules', '.cache') },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

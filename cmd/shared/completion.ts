@@ -1,4 +1,4 @@
-/** A script that completes the commands and options of a program. It holds all of them, so no Tab waits for the program to start. */
+/** Generates a shell completion script. It contains all commands and options, so that Tab never waits for the program to start. */
 
 export const shells = ['bash', 'zsh'] as const;
 export type Shell = (typeof shells)[number];
@@ -8,13 +8,13 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const spellings = ({ name, alias }: OptionDescription): readonly string[] =>
   alias === null ? [`--${name}`] : [`--${name}`, `-${alias}`];
 
-/** How a shell is told one word to offer. */
+/** Formats one completion candidate for each shell. */
 const offers: Readonly<Record<Shell, (word: string, describe: string) => string>> = {
   bash: (word) => quoted(word),
   zsh: (word, describe) => quoted(describe === '' ? word : `${word}:${describe.split('\n')[0] ?? ''}`),
 };
 
-/** A function, the same in both shells, that adds what a command knows to the variables of its caller. */
+/** A shell function, the same in both shells, that adds a command's subcommands and options to its caller's variables. */
 function knowledge(name: string, program: CommandDescription, shell: Shell): string {
   const offer = offers[shell];
   const cases = everyCommand(program).map(({ words, commands, positionals, options }) => {
@@ -39,7 +39,7 @@ ${choices.join('')}      ;;
   return `_${name}_knows() {\n  case $1 in\n${cases.join('')}    *) return 1 ;;\n  esac\n}\n`;
 }
 
-/** Follows the words before the cursor, which are its arguments, down the tree. */
+/** A shell function that takes the words before the cursor and follows them down the command tree. */
 const walk = (name: string, synonyms: Readonly<Record<string, string>>): string => `_${name}_walk() {
   local word command= before=
   _${name}_knows ''
@@ -56,7 +56,7 @@ ${Object.entries(synonyms)
 }
 `;
 
-/** Where nothing is offered, both fall back on the names of files. */
+/** The entry point for each shell. Both fall back on file names if there is no candidate. */
 const entries: Readonly<Record<Shell, (name: string) => string>> = {
   bash: (name) => `_${name}() {
   local word current=\${COMP_WORDS[COMP_CWORD]} previous= valued=' ' typed=() next=() flags=() choices=() offered=()
@@ -91,7 +91,7 @@ if [[ \${funcstack[1]} == _${name} ]]; then _${name} "$@"; else compdef _${name}
 `,
 };
 
-/** @param synonyms words that are understood and not offered */
+/** @param synonyms words that are accepted but not offered */
 export function completionScript(
   name: string,
   program: CommandDescription,
@@ -109,24 +109,24 @@ export interface OptionDescription {
   readonly describe: string;
   readonly takesValue: boolean;
   readonly isRequired: boolean;
-  /** Empty: any value. */
+  /** Empty if any value is allowed. */
   readonly choices: readonly string[];
   readonly default: string | null;
 }
 
 export interface CommandDescription {
-  /** Behind `taactl`; none for the program itself. */
+  /** The words after `taactl`; empty for the program itself. */
   readonly words: readonly string[];
   /** What follows the words, e.g. `<device> [certificates..]`. */
   readonly synopsis: string;
   readonly describe: string;
   readonly positionals: readonly OptionDescription[];
-  /** Its own: those of the program hold for every command. */
+  /** The command's own options; the program's options apply to every command as well. */
   readonly options: readonly OptionDescription[];
   readonly commands: readonly CommandDescription[];
 }
 
-/** The command and all below it, each before its own. */
+/** The command and all its descendants, parents first. */
 export const everyCommand = (command: CommandDescription): readonly CommandDescription[] => [
   command,
   ...command.commands.flatMap(everyCommand),

@@ -1,4 +1,4 @@
-/** The terminal of a console: it shows what a page wants signed, and asks. */
+/** The console's terminal: it shows an order that a page wants signed, and asks for confirmation. */
 
 import { randomInt } from 'node:crypto';
 import { createInterface } from 'node:readline';
@@ -8,16 +8,16 @@ import { fileFields, statementFields } from '../../src/operator/orders/text.js';
 import type { Sink } from './output/output.js';
 import { renderFields } from './output/table.js';
 
-/** Well within the time for which a statement is valid. */
+/** Well below the time for which a statement is valid. */
 const PATIENCE_MS = 180_000;
 
 export interface ConsoleTerminal extends Terminal {
-  /** A question is on the screen. */
+  /** True while a prompt is on the screen. */
   readonly isAsking: boolean;
   close(): void;
 }
 
-/** Tables drop controls of direction; whoever signs a text should see that it has them. */
+/** Makes bidirectional control characters visible. Tables drop them, but a signer should see that the text has them. */
 const withoutMarks = (text: string): string =>
   text.replace(
     /\p{Bidi_Control}/gu,
@@ -36,7 +36,7 @@ async function textOf({ person, statement, order, details, notes = [] }: Questio
 export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleTerminal {
   const lines = createInterface({ input, terminal: false });
   let isEnded = false;
-  /** Null while nothing is asked: what is typed then answers nothing. */
+  /** Null while there is no prompt, so that input typed then is ignored. */
   let onLine: ((line: string | null) => void) | null = null;
   lines.on('line', (line) => onLine?.(line));
   lines.on('close', () => {
@@ -44,7 +44,7 @@ export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleT
     onLine?.(null);
   });
 
-  /** Null: nobody answered. */
+  /** Resolves to null if nobody answers. */
   const answer = (withdrawn: AbortSignal): Promise<string | null> =>
     new Promise((resolve) => {
       const giveUp = (): void => onLine?.(null);
@@ -73,7 +73,7 @@ export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleT
       if (onLine !== null)
         throw new Refusal('TERMINAL_BUSY', 'another order waits in the terminal; answer that one first');
       withdrawn.throwIfAborted();
-      // A "yes" that was meant for one order would do for another that takes its place at the last moment.
+      // A random code is used because a "yes" meant for one order would confirm another that replaces it at the last moment.
       const number = String(randomInt(1_000, 10_000));
       const answered = answer(withdrawn);
       output.write(`${text}To sign it, type ${number} and Enter; anything else refuses: `);

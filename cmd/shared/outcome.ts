@@ -17,7 +17,7 @@ const unreachable: readonly ErrorReason[] = [
 ];
 const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
-/** Refusals of the state machine because of the signer. */
+/** Refusals by the state machine that concern the signer. */
 const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
 /** Error codes that are about a file named by the operator. */
 const aboutFiles = [
@@ -63,7 +63,7 @@ export function exitCodeOf(error: unknown): ExitCode {
   return typeof code === 'string' && aboutFiles.includes(code) ? exitCodes.usage : exitCodes.failed;
 }
 
-/** For a typing mistake the code would add nothing. */
+/** The message to print. A usage error is shown without its code, which would add nothing. */
 export const messageOf = (error: unknown): string =>
   error instanceof CliError && error.code === 'USAGE'
     ? (error.message.split('\n')[0] ?? '')

@@ -1,6 +1,6 @@
 /**
- * Runs the joined taactl (scripts/join-programs.js) with what V8 compiled of it the last time: compiling is half of a short command. Node's
- * own compile cache is taken before a module runs, when hardly any function is compiled yet; this one is taken after the command.
+ * Runs the joined taactl (scripts/join-programs.js) with V8's code cache of the last run, because compiling is half of a short command.
+ * Node's own compile cache is captured before a module runs, when hardly any function is compiled; this one after the command.
  */
 
 import {
@@ -21,7 +21,10 @@ import { crc32 } from 'node:zlib';
 
 const SUM_BYTES = 4;
 
-/** Null: none is kept. @param command the first word of the command line: each command needs other code */
+/**
+ * The path of the cache; null if caching is off or there is no folder for it.
+ * @param command the first word of the command line, because each command compiles different code
+ */
 export function cacheFile(environment: NodeJS.ProcessEnv, command: string): string | null {
   const { XDG_CACHE_HOME: caches = '', HOME: home = '', NODE_DISABLE_COMPILE_CACHE: isOff } = environment;
   const folder = isAbsolute(caches) ? caches : join(home, '.cache');
@@ -31,14 +34,14 @@ export function cacheFile(environment: NodeJS.ProcessEnv, command: string): stri
 
 export interface Loaded {
   readonly exports: unknown;
-  /** Writes the cache unless it was used. Never throws: without one, the next run is only slower. */
+  /** Writes the cache, unless an existing one was accepted. Never throws: without a cache, the next run is only slower. */
   readonly keep: () => void;
 }
 
 /** @param program a CommonJS file in ASCII */
 export function loadWithCache(program: string, cache: string | null): Loaded {
   const source = readFileSync(program);
-  // V8 compares only the length of the source, and would run damaged code.
+  // A checksum is needed because V8 compares only the length of the source, and would run damaged code.
   const sumOf = (code: Uint8Array): number => crc32(code, crc32(process.version, crc32(source)));
   const cachedData = cache === null ? undefined : codeIn(cache, sumOf);
   const text = `(function (module, require, __filename) {${source.toString('latin1')}\n})`;
@@ -53,7 +56,7 @@ export function loadWithCache(program: string, cache: string | null): Loaded {
 
 type Sum = (code: Uint8Array) => number;
 
-/** It runs beside this person's key, so nobody else may have written it. */
+/** Cached code runs with access to the user's key, so the file must be writable by this user alone. */
 function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
   let file: number | null = null;
   try {
@@ -70,7 +73,7 @@ function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
   }
 }
 
-/** Makes no home where there is none; and behind sudo the home may be somebody else's. */
+/** Avoids creating a missing home directory, and writing into another user's home under sudo. */
 function isOwnPlace(cache: string): boolean {
   const caches = dirname(dirname(cache));
   const there = statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches));
@@ -91,6 +94,6 @@ function write(cache: string, code: Buffer, sumOf: Sum): void {
       rmSync(unfinished, { force: true });
     }
   } catch {
-    // No home, or a full or read-only one.
+    // The home directory is missing, full or read-only.
   }
 }

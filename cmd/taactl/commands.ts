@@ -35,7 +35,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
 
 export const isCommandName = (word: string): boolean => Object.hasOwn(loaders, word);
 
-/** The command of this name; all of them for any other word, which ends in a list or a suggestion. */
+/** Loads the named command. For an unknown name it loads all, so that the parser can list or suggest them. */
 export const loadCommands = (name = ''): Promise<readonly Command[]> =>
   Promise.all(
     Object.entries(loaders)

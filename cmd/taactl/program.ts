@@ -1,6 +1,6 @@
 /**
- * The command tree of taactl. Everything that a command needs from its process comes in as `Surroundings`, and the exit
- * code goes out, so that tests run commands in their own process.
+ * The command tree of taactl. A command gets all that it needs from its process as a `ProcessContext` and returns an exit code, so that
+ * tests can run commands in their own process.
  */
 
 import yargs from 'yargs';
@@ -19,7 +19,7 @@ export interface ProgramOptions {
   readonly version: string;
 }
 
-/** For an unknown command yargs only suggests a similar one, or reports an unknown argument. */
+/** Rewrites the message for an unknown command, for which yargs only suggests a similar one or reports an unknown argument. */
 function withCommand(said: string, given: readonly string[]): string {
   const [first = ''] = given;
   if (said.startsWith('Not enough non-option arguments'))
@@ -29,7 +29,10 @@ function withCommand(said: string, given: readonly string[]): string {
   return `there is no command ${given.join(' ')}${guess ?? ';'} taactl --help lists them`;
 }
 
-/** yargs makes a list of an option that is given twice; its command expects one value. @throws CliError usage */
+/**
+ * Rejects a repeated option: yargs would turn it into a list, but the command expects one value.
+ * @throws CliError usage
+ */
 function requireOnce(flags: object, lists: readonly string[]): true {
   const twice = Object.entries(flags)
     .filter(([name, value]) => name !== '_' && Array.isArray(value) && !lists.includes(name))
@@ -40,14 +43,17 @@ function requireOnce(flags: object, lists: readonly string[]): true {
   return true;
 }
 
-/** To the nodes an empty id means all devices; it comes from a shell variable that is not set. @throws CliError usage */
+/**
+ * Rejects an empty device id, as from an unset shell variable, which the nodes would read as all devices.
+ * @throws CliError usage
+ */
 function requireDevice(flags: object): true {
   if ('device' in flags && flags.device === '')
     throw usageError('the device id is empty; taactl client list shows the ids');
   return true;
 }
 
-/** Whenever yargs runs a command it lays out its help, to show it after a failure. That is never done here, and is slow. */
+/** yargs lays out the help on every run, to show it after a failure. That is slow, and taactl never shows it then. */
 function skipUnaskedHelp(cli: Argv): void {
   const inside = cli as unknown as {
     getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
@@ -56,8 +62,8 @@ function skipUnaskedHelp(cli: Argv): void {
 }
 
 /**
- * These commands with their options. A command line that it refuses is thrown as a usage error.
- * @param words of the command that is going to be parsed
+ * Builds the parser for these commands. It throws a usage error for a command line that it refuses.
+ * @param words the words of the command that will be parsed
  */
 export function commandTree(
   version: string,
@@ -104,7 +110,7 @@ export function runTaactl(options: ProgramOptions, surroundings: Surroundings): 
     const commands = await loadCommands(line.words[0]);
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
-      // Warnings and questions quote names and reasons, too.
+      // Sanitise stderr as well, because warnings and prompts quote names and reasons.
       const stderr = { write: (text: string) => given.stderr.write(safeLines(text)) };
       const session: Session = { ...given, stderr, exitCode: exitCodes.ok };
       const cli = commandTree(options.version, session, commands, line.words);

@@ -1,6 +1,6 @@
-/** Which command a command line names, known before any command is loaded. `ls` and plurals become the words that they stand for. */
+/** Finds the command that a command line names, before any command is loaded, and expands `ls` and plurals. */
 
-/** Alone, each lists what it names. */
+/** Plural aliases of commands. A plural on its own runs the command that lists its items. */
 export const plurals: Readonly<Record<string, string>> = {
   nodes: 'node',
   clocks: 'clock',

@@ -26,7 +26,7 @@ export async function backupCommand(args: readonly string[]): Promise<number> {
   const options = { config: file, to: file, 'keys-passphrase-file': file };
   const { config, to, 'keys-passphrase-file': passphrase } = parsed({ args: [...args], options }).values;
   if (!config || !to) throw usageError('give taad backup --config FILE --to DIRECTORY');
-  // The node goes first, on the processor and on the disk: Linux derives the one priority from the other.
+  // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
   setPriority(constants.priority.PRIORITY_LOW);
   await backUp({ configFile: config, to, keysPassphraseFile: passphrase ?? null }, telling());
   return 0;

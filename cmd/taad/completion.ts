@@ -19,7 +19,7 @@ const optionsIn = (text: string): readonly OptionDescription[] => [
   ).values(),
 ];
 
-/** @param usage lines of `taad [COMMAND] OPTIONS  what it does`; indented ones have more options */
+/** @param usage lines of the form `taad [COMMAND] OPTIONS  description`; indented lines add options */
 function describedBy(usage: string): CommandDescription {
   const forms = usage.split(/^taad /m).map((text) => ({ text, word: /^[a-z][a-z-]*/.exec(text)?.[0] ?? '' }));
   const commandOf = (word: string): CommandDescription => {
@@ -38,7 +38,10 @@ function describedBy(usage: string): CommandDescription {
   return { ...commandOf(''), commands: [...words].map(commandOf) };
 }
 
-/** Resolves when the script is written: the process is ended then. @returns the exit code */
+/**
+ * Resolves only when the script is written, because the process exits then.
+ * @returns the exit code
+ */
 export function printCompletion(args: readonly string[], usage: string): Promise<number> {
   const shell = shells.find((known) => known === args.join(' '));
   if (shell === undefined) throw usageError(`give taad completion ${shells.join('|')}`);

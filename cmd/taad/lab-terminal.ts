@@ -1,4 +1,4 @@
-/** The terminal of a laboratory, which its console asks in and its TSAs write to. */
+/** The laboratory's terminal, shared by the console's prompts and the TSAs' output. */
 
 import type { Question, Terminal } from '../../src/console/signing.js';
 import { terminalOn, type ConsoleTerminal } from '../shared/console-terminal.js';
@@ -7,7 +7,7 @@ import type { Sink } from '../shared/output/output.js';
 export class LabTerminal implements Terminal {
   readonly #input: NodeJS.ReadableStream;
   readonly #output: Sink;
-  /** Made for the first question: a shell stops a job in the background that reads its terminal. */
+  /** Created for the first prompt, because a shell stops a background job that reads its terminal. */
   #asker: ConsoleTerminal | null = null;
   #keptBack = '';
 
@@ -30,7 +30,7 @@ export class LabTerminal implements Terminal {
     this.#asker?.close();
   }
 
-  /** Nothing comes between what is to be signed and the answer. */
+  /** Output is buffered during a prompt, so that nothing comes between the order and the answer. */
   #flush(): void {
     if (this.#asker?.isAsking === true || this.#keptBack === '') return;
     this.#output.write(this.#keptBack);

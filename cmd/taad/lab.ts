@@ -52,9 +52,9 @@ function welcome(cluster: LabCluster): void {
 
 export interface LaboratoryCall {
   readonly arguments: readonly string[];
-  /** How it was called, for its help. */
+  /** The name by which the command was called, for its help. */
   readonly name: string;
-  /** The parent of this process when it started, if that is some time ago. */
+  /** The parent's process id at start-up, if the process started some time before this call. */
   readonly parent?: number;
 }
 
@@ -82,13 +82,13 @@ export async function laboratory(call: LaboratoryCall): Promise<number> {
   // SIGHUP: the terminal was closed.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, end);
   whenNpmEnds(end, call.parent);
-  // With the terminal or the pipe that read it, the output is gone, and nobody is left to look at the laboratory.
+  // An error means that the terminal or pipe is gone, so nobody is watching the laboratory any more.
   process.stdout.on('error', end);
   const directory = args.dir === undefined ? mkdtempSync(join(tmpdir(), 'taa-lab-')) : resolve(args.dir);
   try {
     return await (args.once ? runOnce : runUntilStopped)(directory, stop.signal);
   } catch (error) {
-    // Ctrl-C reaches the nodes too, and whatever waits for them fails.
+    // Ctrl-C reaches the nodes too, so anything that waits for them fails.
     if (stop.signal.aborted) return args.once ? 1 : 0;
     process.stderr.write(`laboratory: ${operatorMessage(error)}\n`);
     return 1;

@@ -1,4 +1,4 @@
-/** The command line of `taad`, by Node's own parser: to load the one of `taactl` takes a tenth of the start of a node. */
+/** Parses the command line of `taad` with Node's own parser: loading that of `taactl` would take a tenth of a node's start-up time. */
 
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
@@ -8,7 +8,7 @@ export function parsed<T extends ParseArgsConfig>(config: T): ReturnType<typeof 
   try {
     return parseArgs(config);
   } catch (error) {
-    // What follows the first sentence is about arguments that begin with a dash.
+    // Keep only the first sentence; the rest is about arguments that begin with a dash.
     throw usageError(`${(error as Error).message.split('. ', 1).join('')}: see taad --help`);
   }
 }

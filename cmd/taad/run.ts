@@ -1,4 +1,4 @@
-/** `taad --config FILE`: the process of a node, with its journal, its signals and its end. */
+/** `taad --config FILE`: the process of a node, with its log output, signal handling and exit. */
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
@@ -21,7 +21,10 @@ function log(entry: JournalEntry): void {
 let ending = false;
 let lastEnd: LastEnd | null = null;
 
-/** A failed disk, a broken invariant, an error that nobody caught. Nothing may be acknowledged after it: not even a clean stop. */
+/**
+ * Ends the process after a disk failure, a broken invariant or an uncaught error. Nothing may be acknowledged afterwards, not even a clean
+ * stop.
+ */
 function endAtOnce(error: unknown): void {
   if (ending) return;
   ending = true;
@@ -97,7 +100,7 @@ async function run(file: string, version: string): Promise<void> {
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });
 }
 
-/** In JSON like everything else in the journal. Databases may be open: a plain exit could abort in their destructors. */
+/** Logs a failed start as JSON, like all other output. Databases may be open, and a plain exit could abort in their destructors. */
 function endUnstarted(error: unknown): void {
   log(startFailure(error));
   endProcess(1, lastEnd?.ends(`with ${operatorMessage(error)}`));

@@ -1,4 +1,4 @@
-// The Debian package: the program with its units, manual pages and completion. What it does to a machine stands in deploy/debian.
+// Builds the Debian package: program, systemd units, manual pages and shell completion. Maintainer scripts are in deploy/debian.
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -17,7 +17,7 @@ const completions = {
 
 const writeCompressed = (path, text) => write(`${path}.gz`, gzipSync(text, { level: 9 }));
 const deployed = ({ root }, name) => readFileSync(join(root, HOME, 'deploy', name), 'utf8');
-/** What a program of the package prints, under the Node of the package. */
+/** Runs a packaged program with the packaged Node, and returns its output. */
 const ask = ({ root }, name, ...args) => run(join(root, NODE), [join(root, 'usr/bin', name), ...args]);
 
 async function addHelp(program) {
@@ -45,7 +45,7 @@ function addDocuments(program, { Version, Maintainer }) {
   );
 }
 
-/** The packages of the libraries, and of the C library the oldest version that has all which the binaries ask for. */
+/** The Debian packages that the binaries need, with the oldest libc6 version that provides all their symbols. */
 function dependencies({ binaries }) {
   const minors = binaries.flatMap((binary) => {
     const [, own] = run('ldd', ['-v', binary]).split(/^\t\/.*:$/m);
@@ -80,7 +80,7 @@ export async function packDeb(program, destination) {
   const { DEBFULLNAME = 'TAA maintainers', DEBEMAIL = 'taa@example.jp' } = process.env;
   const fields = {
     Package: 'taad',
-    // The same release with a newer Node is an upgrade. To dpkg, ~ comes before the release, as - does to npm.
+    // The same release with a newer Node is an upgrade. dpkg marks a pre-release with ~ where npm uses -.
     Version: `${program.version.replaceAll('-', '~')}+node${program.nodeVersion}`,
     Architecture: program.architecture,
     Maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,

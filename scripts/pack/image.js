@@ -1,5 +1,5 @@
-// The container image, made without a daemon or a base image: the program, and of this machine's Debian the few files that it loads.
-// The archive is an OCI image layout, with the manifest.json that older Docker reads instead.
+// Builds the container image without a daemon or a base image, from the program and the few Debian files that it loads. The archive is an
+// OCI image layout, plus the manifest.json that older Docker versions read.
 import { createHash } from 'node:crypto';
 import { chmodSync, createReadStream, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { CannotPack, librariesOf, packagesOf, run, write } from './tools.js';
 
 export const imageTools = { '/usr/bin/tini': 'tini', '/usr/bin/prlimit': 'util-linux' };
 
-/** A number, so that Kubernetes can tell that it is not root. */
+/** A numeric user id, so that Kubernetes can verify that it is not root. */
 const ACCOUNT = 65532;
 const DATA = 'var/lib/taad';
 
@@ -19,16 +19,16 @@ const entrypoint = [
   '/usr/bin/taad',
 ];
 
-/** Everything but the program, in `root`. */
+/** Writes the system files of the image, without the program, to `root`. */
 function layOutSystem(root, program) {
-  // Before that, looking up a name loads libraries that ldd does not list.
+  // Before glibc 2.34, name resolution loads libraries that ldd does not list.
   const [, minor] = /^glibc 2\.(\d+)/.exec(run('getconf', ['GNU_LIBC_VERSION'])) ?? [];
   if (!(Number(minor) >= 34))
     throw new CannotPack('an image needs Debian 12, Ubuntu 22.04 or later to be made');
   const tools = Object.keys(imageTools);
   const files = [...tools, ...librariesOf([...tools, ...program.binaries])];
   for (const file of files) write(join(root, file), readFileSync(file), 0o755);
-  // Where scanners for known weaknesses look in an image without dpkg.
+  // Vulnerability scanners read this directory in an image without dpkg.
   for (const name of packagesOf(files)) {
     const status = run('dpkg-query', ['--status', `${name}:${program.architecture}`]);
     write(join(root, 'var/lib/dpkg/status.d', name), status);
@@ -38,14 +38,14 @@ function layOutSystem(root, program) {
   write(join(root, 'etc/passwd'), `taad:x:${ACCOUNT}:${ACCOUNT}::/${DATA}:/nonexistent\n`);
   write(join(root, 'etc/group'), `taad:x:${ACCOUNT}:\n`);
   write(join(root, 'etc/nsswitch.conf'), 'hosts: files dns\n');
-  // Empty, which taad takes for an unknown host: that of the host is mounted here.
+  // taad treats an empty machine id as an unknown host. The host's own file is mounted here.
   write(join(root, 'etc/machine-id'), '');
   for (const folder of ['etc/taad', 'tmp']) mkdirSync(join(root, folder));
   chmodSync(join(root, 'tmp'), 0o1777);
   mkdirSync(join(root, DATA), { mode: 0o700 });
 }
 
-/** No `Volumes`: a node whose disk was forgotten must fail, and not vote from a volume that vanishes with its container. */
+/** Declares no `Volumes`: a node without a mounted disk must fail, rather than vote from a volume that vanishes with its container. */
 function configuration(program, layers) {
   const unit = readFileSync(join(program.root, 'usr/lib/taad/deploy/taad.service'), 'utf8');
   const environment = [...unit.matchAll(/^Environment=(.*)$/gm)].map(([, setting]) => setting);
@@ -90,7 +90,7 @@ async function addBlob(layout, type, make) {
   return blob;
 }
 
-/** Not compressed, as `docker save` has them: a push does that. */
+/** Layers are uncompressed, as with `docker save`; a push compresses them. */
 async function addLayers(layout, system, program) {
   layOutSystem(system, program);
   return [

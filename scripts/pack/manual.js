@@ -1,6 +1,6 @@
 // Manual pages in man(7), from what the programs themselves say of their commands and options.
 
-/** Text that roff takes for nothing else: no escape, no request at the beginning of a line, and dashes that can be copied. */
+/** Escapes text for roff: no accidental escapes or requests, and dashes that survive copying. */
 const plain = (text) =>
   text
     .trim()
@@ -97,7 +97,7 @@ function optionItem(option) {
 }
 
 const formOf = ({ words, synopsis }) => ['taactl', ...words, synopsis].join(' ');
-/** Those that can be run, each with the options of the groups above it. */
+/** The leaf commands, each with the options inherited from its parent groups. */
 const runnable = (command, inherited = []) => {
   const options = [...inherited, ...command.options];
   return command.commands.length === 0
@@ -119,7 +119,10 @@ function commandPage(group, release) {
   });
 }
 
-/** One page for the program, and one for each of its first words. @param program see cmd/taactl/commands/completion/description.ts */
+/**
+ * One page for the program, and one for each top-level command.
+ * @param program see cmd/taactl/commands/completion/description.ts
+ */
 export function taactlPages(program, help, release) {
   const [, exitCodes] = /^Exit codes: (.*)/ms.exec(help) ?? [];
   if (exitCodes === undefined) throw new Error('taactl --help no longer ends with the exit codes');

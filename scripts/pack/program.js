@@ -1,5 +1,5 @@
-// What package and image have in common: the release in /usr/lib/taad with a Node of its own, and its programs in /usr/bin.
-// Debian 12 has Node 18, which is too old. And one that comes with the program changes only with it, at one site after the other.
+// The file layout shared by the Debian package and the image: the release and its own Node in /usr/lib/taad, programs in /usr/bin. Debian
+// 12's Node 18 is too old, and a bundled Node changes only with an upgrade of the program, one site at a time.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { copyRelease } from './release.js';
@@ -9,7 +9,7 @@ export const HOME = '/usr/lib/taad';
 export const NODE = `${HOME}/bin/node`;
 export const programTools = { '/usr/bin/dpkg-query': 'dpkg', '/usr/bin/ldd': 'libc-bin' };
 
-/** Processors for which LevelDB comes compiled: as Node names them → as Debian and images do. */
+/** Architectures with a prebuilt LevelDB, mapped from Node's name to the name used by Debian and images. */
 const architectures = { x64: 'amd64', arm64: 'arm64' };
 
 export function findNode(given) {

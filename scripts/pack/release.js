@@ -1,4 +1,4 @@
-// What a release consists of, however it is packed.
+// The contents of a release, shared by all package formats.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addMissingLicences } from './licences.js';

@@ -1,9 +1,9 @@
-// The programs and files of the machine that packs.
+// Helpers for running tools and inspecting files on the build machine.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** Told without a stack. */
+/** An expected packing failure, reported without a stack trace. */
 export class CannotPack extends Error {}
 
 /** @param tools path of each program → the package that has it */
@@ -38,7 +38,7 @@ export function link(path, target) {
   symlinkSync(target, path);
 }
 
-/** The shared libraries that these binaries load, and their loader, by the paths under which they are looked for. */
+/** The paths of the shared libraries that these binaries load, including the dynamic loader. */
 export function librariesOf(binaries) {
   const listed = run('ldd', binaries);
   const [, absent] = /^\s+(\S+) => not found/m.exec(listed) ?? [];
@@ -46,7 +46,7 @@ export function librariesOf(binaries) {
   return [...new Set([...listed.matchAll(/^\s+(?:\S+ => )?(\/\S+) \(0x/gm)].map(([, path]) => path))].sort();
 }
 
-/** The Debian packages that these files are of. */
+/** The Debian packages that own these files. */
 export function packagesOf(files) {
   const names = files.map((file) => {
     // dpkg knows a file by one of its two paths, with or without /usr.

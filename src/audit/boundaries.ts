@@ -1,7 +1,6 @@
 /**
- * The tree heads at which checkpoints may be made. Every node reaches them after applying the same entries, so only
- * these can collect signature lines of several nodes. They are kept until published, and the last few longer, to detect
- * forks.
+ * The tree heads at which checkpoints may be made. Every node reaches them after applying the same entries, so only they can collect
+ * cosignatures from several nodes. They are kept until published, and the last few longer, to detect forks.
  */
 
 import { equalBytes } from '../base/bytes.js';
@@ -9,7 +8,7 @@ import type { TreeHead, TreeSize } from './types.js';
 
 /** Unpublished boundaries that are kept. Older ones can go, because any later checkpoint covers them. */
 const MAX_BOUNDARIES = 1024;
-/** Published boundaries that are kept, to compare late lines with them. */
+/** Published boundaries that are kept, to compare late cosignatures with them. */
 const KEPT_PUBLISHED = 32;
 
 export class Boundaries {
@@ -25,7 +24,7 @@ export class Boundaries {
     return this.#known.findLast((head) => head.size === size);
   }
 
-  /** Adds a boundary at its place; one of the same size must be the same tree. */
+  /** Inserts a boundary in order of size. A known boundary of the same size must have the same root. */
   add({ size, root }: TreeHead): void {
     const position = this.#known.findLastIndex((head) => head.size <= size);
     const present = this.#known[position];

@@ -13,7 +13,7 @@ export type LineForm = 'plain' | 'timestamped';
 export type CosignerInput =
   /** The tree has reached a boundary. Sizes must not decrease. */
   | { readonly kind: 'boundary'; readonly head: TreeHead }
-  /** Somebody waits until all records up to here are published. */
+  /** A caller waits for all records so far to be published. */
   | { readonly kind: 'wanted' }
   /** Answer to `needRoot`: the root of the node's own tree at that size. */
   | { readonly kind: 'rootAt'; readonly head: TreeHead }
@@ -24,7 +24,7 @@ export type CosignerInput =
       readonly form: LineForm;
       readonly signature: Uint8Array;
     }
-  /** The key could not be used; tried again at the next tick. */
+  /** The log key could not be used. Signing is retried at the next tick. */
   | { readonly kind: 'signFailed'; readonly size: TreeSize }
   | { readonly kind: 'message'; readonly from: string; readonly bytes: Uint8Array }
   /** Periodic, and once right after construction. */
@@ -38,7 +38,7 @@ export type CosignerEffect =
   /** To all other nodes. */
   | { readonly kind: 'broadcast'; readonly bytes: Uint8Array }
   | { readonly kind: 'send'; readonly to: string; readonly bytes: Uint8Array }
-  /** Answer with `rootAt`; asked again at each tick until then. */
+  /** Answer with `rootAt`. The request is repeated at each tick until then. */
   | { readonly kind: 'needRoot'; readonly size: TreeSize }
   /** Store the note: it serves receipts for all records up to this size. */
   | { readonly kind: 'published'; readonly size: TreeSize; readonly note: Uint8Array }
@@ -54,7 +54,7 @@ export type CosignerEffect =
       readonly peerNote: Uint8Array;
     };
 
-/** What claims that the tree has a certain root at a size: our witness file, our stored checkpoint, or a quorum of nodes. */
+/** The source of a claim that the tree has a certain root at a size: our witness file, our stored checkpoint, or a quorum. */
 export type ClaimSource = 'witness' | 'ownCheckpoint' | 'quorum';
 
 export interface CosignerStart {
@@ -77,8 +77,8 @@ export interface CosignerStart {
    */
   readonly boundary: TreeHead | null;
   /**
-   * A size that nobody waits for is begun at the next tick: each checkpoint costs all nodes a synced file and signatures, and while
-   * they sign one that nobody needs, the one that is needed has to wait. Otherwise each size is begun as soon as possible.
+   * If true, a size that nobody waits for is not signed before the next tick: each checkpoint costs all nodes a synced file and signatures,
+   * and an unneeded one delays one that is needed. Otherwise each size is signed as soon as possible.
    */
   readonly onDemand?: boolean;
 }
@@ -88,6 +88,6 @@ export interface CosignerStatus {
   readonly phase: 'waiting' | 'active' | 'diverged' | 'wrongLogKey';
   readonly witness: TreeSize;
   readonly published: TreeSize;
-  /** By node, this one included: the largest size for which it has sent a line. */
+  /** By node, this one included: the largest size for which it has sent a cosignature. */
   readonly cosigned: ReadonlyMap<string, TreeSize>;
 }

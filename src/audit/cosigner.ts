@@ -1,22 +1,22 @@
 /**
- * The cosigning state machine of one node: pure, inputs in, effects out. docs/reference/formats.md describes the signature lines;
- * this file decides when they may be made.
+ * The cosigning state machine of one node: pure, inputs in, effects out. docs/formats.md describes the signature lines of a checkpoint
+ * (cosignatures); this file decides when they may be made.
  *
  * Invariants:
- *  - A node signs only heads of its own applied tree, and only after a witness state that covers the head is on disk. A
- *    crash between the two leaves a witness state without a line, never a line without a witness state.
- *  - The sizes that a node signs only grow. If the witness state is not a prefix of the node's own tree, the disk or
- *    the state machine has diverged, and the node signs nothing more.
- *  - A checkpoint is *published* if `verifyCheckpoint` accepts it whichever node measured: a quorum of plain lines and
- *    the time-stamps of two nodes. The published size never decreases, and covers every smaller size.
+ * - A node signs only heads of its own applied tree, and only after a witness state that covers the head is on disk. A crash between the
+ *   two leaves a witness state without a signature, never the reverse.
+ * - The sizes that a node signs only grow. If the witness state is not a prefix of the node's own tree, the disk or the state machine has
+ *   diverged, and the node signs nothing more.
+ * - A checkpoint is *published* if `verifyCheckpoint` accepts it whichever node measured: a quorum of plain signatures and the time-stamps
+ *   of two nodes. The published size never decreases, and covers every smaller size.
  *
- * Progress: nodes must sign the same sizes. A node first follows the largest size that a peer has signed and that it
- * has reached itself. It starts a new size only when its last one is published, or after a tick without progress. The
- * next size then covers all boundaries that were reached meanwhile: a group commit.
+ * Progress: nodes must sign the same sizes. A node first follows the largest size that a peer has signed and that it has reached itself. It
+ * starts a new size only when its last one is published, or after a tick without progress. The next size then covers all boundaries that
+ * were reached meanwhile: a group commit.
  *
- * Economy (`onDemand`): each line costs its node a synced file and signatures, and each other node that believes it verifications. So
- * a node asks only as many others as it needs (./recipients.ts), and verifies lines only while somebody here waits. What nobody waits
- * for is published within two seconds.
+ * Cost (`onDemand`): each cosignature costs its signer a synced file, and each receiver a verification. So a node asks only as many peers
+ * as it needs (./recipients.ts), and verifies cosignatures only while a local caller waits. Records that nobody waits for are published
+ * within two seconds.
  */
 
 import { equalBytes } from '../base/bytes.js';
@@ -67,13 +67,13 @@ interface Claim extends TreeHead {
 interface Job {
   readonly head: TreeHead;
   plain: Uint8Array | null;
-  /** Null: no time-stamp, the clock is not within policy. */
+  /** Null if the clock is not within policy, so that no time-stamp is made. */
   stamp: { readonly seconds: number; signature: Uint8Array | null } | null;
 }
 
 /** How many heads signed by this node are kept while nothing is published. */
 const KEPT_OWN = 2 * MAX_HEADS;
-/** Every so many ticks, what nobody waits for is published up to where the tree was the last time. */
+/** Every so many ticks, records that nobody waits for are published, up to the tree size of the previous such tick. */
 const TICKS_TO_SETTLE = 10;
 
 export class Cosigner {
@@ -91,23 +91,23 @@ export class Cosigner {
   #publishedNote: Uint8Array | null = null;
   readonly #boundaries = new Boundaries();
   readonly #onDemand: boolean;
-  /** Up to here somebody waits, so that this node may begin a size by itself. */
+  /** Publication is due up to this size, so this node may start signing on its own initiative. */
   #due: TreeSize;
-  /** What is due was asked for by nobody. */
+  /** True if `#due` was raised by the periodic publication, and not for a waiting caller. */
   #isSettling = false;
-  /** The last size that this node began by itself, and whether everybody is to hear of it. */
+  /** The last size that this node started on its own initiative, and whether its cosignature is broadcast. */
   #begun: { readonly size: TreeSize; readonly isForAll: boolean } = { size: 0, isForAll: true };
-  /** Something was published since the start. */
+  /** Whether a checkpoint has been published since the start. */
   #hasPublished = false;
   #ticks = 0;
-  /** Where the tree was when what nobody waits for was last looked at. */
+  /** The tree size at the last periodic publication. */
   #settling: TreeSize = 0;
   readonly #peers: PeerLines;
   readonly #recipients = new Recipients();
   #claims: Claim[] = [];
   /** The size signed last, if it was still unpublished at the last tick; otherwise 0. */
   #awaited: TreeSize = 0;
-  /** The same at the last two ticks: this node stops waiting for that size. */
+  /** `#awaited` if it was the same at the last two ticks, otherwise 0. This node stops waiting for that size. */
   #stale: TreeSize = 0;
   /** Signing failed: no further attempt before the next tick. */
   #signerRests = false;
@@ -236,9 +236,9 @@ export class Cosigner {
     else if (this.#onDemand) this.#answer(from, message);
   }
 
-  /** A peer that sends a line wants one for that size, or for a larger one. */
+  /** A peer that sends a cosignature wants one in return, for that size or a larger one. */
   #answer(from: string, { heads, retry }: Extract<CheckpointMessage, { kind: 'lines' }>): void {
-    // It has waited in vain, perhaps for something that this node could publish.
+    // The peer has waited in vain, perhaps for a checkpoint that this node could publish.
     if (retry) this.#allowNewest();
     const asked = Math.max(0, ...heads.map(({ size }) => size));
     if (asked === 0) return;
@@ -258,10 +258,7 @@ export class Cosigner {
     if (head.size > this.#published) this.#peers.put(from, head);
   }
 
-  /**
-   * A checkpoint that a quorum has published and this node does not know. It is adopted once our own tree has the same
-   * root.
-   */
+  /** Handles a published checkpoint that this node does not know. It is adopted once our own tree has the same root. */
   #takeNote(note: Uint8Array): void {
     const size = readCheckpoint(note)?.checkpoint.size ?? 0;
     const policy = this.#policyAt(size);
@@ -272,9 +269,9 @@ export class Cosigner {
     if (verdict.ok && holdsOnly(note, verdict.lines)) this.#claim(verdict.checkpoint, 'quorum', note);
   }
 
-  /** What nobody waits for becomes due, but not at once: until then, somebody else's checkpoint may cover it. */
+  /** Makes records that nobody waits for due after a delay, during which another node's checkpoint may cover them. */
   #makeDue(newest: TreeSize): void {
-    // Soon after a start, because a node that knows of no checkpoint can prove nothing.
+    // No delay after a start, because a node that knows no checkpoint can prove nothing.
     if (!this.#hasPublished) this.#allowNewest();
     else if (++this.#ticks % TICKS_TO_SETTLE === 0) {
       if (this.#due < this.#settling) {
@@ -296,7 +293,7 @@ export class Cosigner {
     const awaited = latest > this.#published ? latest : 0;
     this.#stale = awaited === this.#awaited ? awaited : 0;
     this.#awaited = awaited;
-    // The first tick after signing only starts the wait: the peers' lines may still be on their way.
+    // The first tick after signing only starts the wait: the peers' cosignatures may still be on their way.
     if (!isAwaited || awaited !== this.#stale) return;
     this.#recipients.forsaken();
     this.#allowNewest();
@@ -404,7 +401,7 @@ export class Cosigner {
     this.#signStamp(this.#job);
   }
 
-  /** Adds the missing time-stamp if the clock has come within policy since the last line was made. */
+  /** Adds the missing time-stamp if the clock has come within policy since the last head was signed. */
   #stampLate(clock: number | null): void {
     const size = this.#witness?.size ?? 0;
     const own = this.#own.get(size);
@@ -423,10 +420,7 @@ export class Cosigner {
     this.#effects.push({ kind: 'sign', size: head.size, form: 'timestamped', message });
   }
 
-  /**
-   * Verifies the first own signature, to detect a wrong key file: peers would take every checkpoint with its lines for
-   * forged.
-   */
+  /** Verifies this node's first signature to detect a wrong key file: peers would reject every checkpoint signed with it. */
   #provesKey(head: TreeHead, plain: Uint8Array): boolean {
     const node = this.#node(this.#self, head.size);
     this.#keyProven ||=
@@ -434,14 +428,14 @@ export class Cosigner {
     return this.#keyProven;
   }
 
-  /** This node has signed, or somebody waits for what it had signed already. */
+  /** Whether this node has just finished signing, or a caller now waits for a size that it has already signed. */
   #hasLineToShow({ kind }: CosignerInput): boolean {
     return kind === 'signed' ? this.#job === null : kind === 'wanted' && this.#latestOwn() >= this.#due;
   }
 
   /**
-   * Asks the helpers for their lines while somebody here waits, also if this node signed the size for a peer: under load, sizes that
-   * others began overtake the one that it began itself.
+   * Requests cosignatures from peers while a local caller waits, even if this node signed the size for a peer: under load, sizes that
+   * others started overtake the one that it started itself.
    */
   #ask(): void {
     const size = this.#latestOwn();
@@ -454,7 +448,7 @@ export class Cosigner {
 
   // ---- publication -------------------------------------------------------------------------------------------------
 
-  /** Publishes the largest size for which there are enough lines. */
+  /** Publishes the largest size that has enough cosignatures. */
   #publish(): void {
     if (this.#published >= this.#due) return;
     const sizes = new Set<TreeSize>();
@@ -475,7 +469,7 @@ export class Cosigner {
     if (own.length + this.#peers.candidates(policy, boundary) < policy.quorum) return null;
     const lines = [...own];
     if (suffice(policy, lines)) return this.#note(boundary, lines);
-    // No more than are needed: every reader of a receipt verifies them again.
+    // Include no more cosignatures than are needed: every reader of a receipt verifies them again.
     for (const line of this.#peers.valid(policy, this.#checkpoint(boundary))) {
       lines.push(line);
       if (!suffice(policy, lines)) continue;
@@ -528,7 +522,7 @@ export class Cosigner {
     return false;
   }
 
-  // ---- small things ------------------------------------------------------------------------------------------------
+  // ---- helpers -----------------------------------------------------------------------------------------------------
 
   #broadcast(heads: readonly SignedHead[], retry: boolean): void {
     for (const { size } of heads)

@@ -1,10 +1,9 @@
 /**
- * Fetches the records that a snapshot does not contain: the order in which missing tiles, bundles and bodies are
- * requested, and the check of each. Nothing is trusted because of its sender.
+ * Backfill of the records that a snapshot does not contain: the order in which missing tiles, bundles and bodies are requested, and the
+ * check of each. Nothing is trusted because of its sender.
  *
- * Invariant: a tile is fetched after its parent, which holds the tile's root hash; a bundle after all tiles, one of
- * which holds the hashes of its leaves; a body is named by its own hash. So everything that is stored was proven
- * against the root of the tree.
+ * Invariant: a tile is fetched after its parent, which holds the tile's root hash; a bundle after all tiles, one of which holds the hashes
+ * of its leaves; a body is named by its own hash. So everything that is stored was proven against the root of the tree.
  */
 
 import { concat, equalBytes } from '../base/bytes.js';

@@ -1,8 +1,7 @@
 /**
- * A snapshot that a node keeps for others: the state before the entry that recorded its digest, together with that
- * record. The newest one that a published checkpoint proves is kept in the ledger's database, so that a restarted node
- * still has it. Its log does not reach back further, and publishing another checkpoint may need the very node that was
- * left behind.
+ * The snapshot that a node keeps for lagging peers: the state before the entry that recorded its digest, together with that record. The
+ * newest one that a published checkpoint proves is stored in the ledger's database, so that it survives a restart: the log does not reach
+ * back further, and publishing another checkpoint may need the very node that lags.
  */
 
 import { asBytes, decodeMap, orNull, type CborReader } from '../base/cbor-reader.js';
@@ -41,7 +40,7 @@ export interface RecordedState extends SnapshotBody {
 }
 
 const VERSION = 1;
-/** Room for everything beside the snapshot: the record, its proof and the other fields. */
+/** The size limit for everything except the snapshot: the record, its proof and the other fields. */
 const MAX_BESIDE_BYTES = 8 << 20;
 
 export function encodeKept(kept: RecordedState): Uint8Array {
@@ -50,10 +49,7 @@ export function encodeKept(kept: RecordedState): Uint8Array {
   return encode({ v: VERSION, index, term, leaf, leafIndex, proof, snapshot: encodeSnapshot(kept) });
 }
 
-/**
- * Null for anything that `encodeKept` would not have written. It can be ignored, because the next proven snapshot
- * replaces it.
- */
+/** Returns null for malformed bytes. They can be ignored, because the next proven snapshot replaces them. */
 export const decodeKept = (bytes: Uint8Array): RecordedState | null =>
   orNull(() =>
     decodeMap(bytes, 'kept', read, { maxBytes: MAX_SNAPSHOT_BYTES + MAX_BESIDE_BYTES, maxDepth: 6 }),

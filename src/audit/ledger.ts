@@ -1,10 +1,9 @@
 /**
- * The audit log of one node: appends leaves as entries are applied, makes proofs, and hands out what the store must
- * write.
+ * The audit log of one node: appends leaves as entries are applied, makes proofs, and hands out what the store must write.
  *
- * Invariant: the tree is a function of the appended leaves. Full tiles and bundles are immutable and are handed out by
- * `takeWrites`; everything newer is in the image. A crash at any point leaves an image, and tiles that are at least as
- * new. Replaying the entries after the image appends the same leaves and writes the same tiles again.
+ * Invariant: the tree is a function of the appended leaves. Full tiles and bundles are immutable and are handed out by `takeWrites`;
+ * everything newer is in the ledger snapshot. A crash at any point leaves a snapshot, and tiles that are at least as new. Replaying the
+ * entries after the snapshot appends the same leaves and writes the same tiles again.
  */
 
 import { concat, equalBytes } from '../base/bytes.js';
@@ -52,8 +51,8 @@ export class Ledger {
   }
 
   /**
-   * Restores the ledger from an image, or makes an empty one. Costs at most 255 hashes per tile level, whatever the size.
-   * @throws LedgerError `damaged` when the parts of the image do not match each other
+   * Restores the ledger from a snapshot, or makes an empty one. Costs at most 255 hashes per tile level, whatever the size.
+   * @throws LedgerError `damaged` if the parts of the snapshot do not match each other
    */
   static restore(image: LedgerImage | null, store: LedgerReader, cache = DEFAULT_LEDGER_CACHE): Ledger {
     if (image === null) return new Ledger(new TreeEdge(), [], store, cache);
@@ -103,7 +102,7 @@ export class Ledger {
     for (const { level, index } of parts.tiles) this.#reader.releaseTile(level, index);
   }
 
-  /** The present image. It must be written together with the parts taken so far, in one write. */
+  /** The current ledger snapshot. It must be stored in one write with the tiles and bundles taken so far. */
   image(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerImage {
     return {
       appliedIndex,
@@ -253,10 +252,7 @@ export class Ledger {
   }
 }
 
-/**
- * What is inconsistent in an image, or null: the edge must have the shape that its size demands, and the tail must hash
- * to it.
- */
+/** Describes what is inconsistent in a ledger snapshot, or returns null. The edge must fit the size, and the tail must hash to it. */
 export function imageFault(image: LedgerImage): string | null {
   if (!isCount(image.size)) return 'not a size';
   for (let level = 0; level <= MAX_TILE_LEVEL; level++) {

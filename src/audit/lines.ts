@@ -1,8 +1,8 @@
 /**
- * The messages in which nodes exchange checkpoint lines. Delivery is unreliable: messages may be lost, duplicated or reordered.
+ * The messages in which nodes exchange cosignatures of checkpoints. They may be lost, duplicated or reordered.
  *
- * `lines` carries a node's own signatures. `note` is the reply to a `lines` message with `retry`, if the receiver knows a newer
- * published checkpoint.
+ * `lines` carries a node's own signatures. `note` is the reply to a `lines` message with `retry`, if the receiver knows a newer published
+ * checkpoint.
  */
 
 import { asBytes, decodeMap, readMap, type CborReader } from '../base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** The note of a checkpoint, from verified lines of nodes. */
+/** Builds the signed note of a checkpoint from verified cosignatures. */
 
 import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
 import {
@@ -12,7 +12,7 @@ import {
 import { formatNote, type NoteSignature } from '../verify/log/note.js';
 import type { ValidLines } from './peer-lines.js';
 
-/** Whether these lines publish a checkpoint, whoever of the nodes measured. */
+/** Whether these cosignatures are enough to publish a checkpoint, whichever node measured. */
 export function suffice(policy: CheckpointPolicy, lines: readonly ValidLines[]): boolean {
   const found = {
     plain: lines.map(({ node }) => node.name),

@@ -1,6 +1,6 @@
 /**
- * Signature lines of the other nodes, by node and size, with a limit per node. Each signature is verified only once,
- * and only when it can matter: when its root is that of our own tree, and there are enough lines for a quorum.
+ * The cosignatures received from peers, by node and size, with a limit per node. Each is verified only once, and only when it can matter:
+ * when its root is that of our own tree, and there are enough of them for a quorum.
  */
 
 import { equalBytes } from '../base/bytes.js';
@@ -10,7 +10,7 @@ import type { SignatureVerifier } from '../base/crypto.js';
 import type { SignedHead } from './lines.js';
 import type { TreeHead, TreeSize } from './types.js';
 
-/** Sizes kept per node. A node that floods us displaces only its own lines. */
+/** Sizes kept per node. A node that floods us displaces only its own cosignatures. */
 const MAX_SIZES = 32;
 
 interface Held {
@@ -35,7 +35,7 @@ export class PeerLines {
     this.#verifier = verifier;
   }
 
-  /** Largest size that a node has sent a line for; unverified. */
+  /** The largest size for which a node has sent a cosignature; unverified. */
   newestOf(node: string): TreeSize {
     return this.#newest.get(node) ?? 0;
   }
@@ -71,7 +71,7 @@ export class PeerLines {
     }).length;
   }
 
-  /** Lines of the policy's nodes over this head, each verified when it is taken. */
+  /** Yields the valid cosignatures of the policy's nodes over this head, verifying each one lazily. */
   *valid(policy: CheckpointPolicy, checkpoint: Checkpoint): Generator<ValidLines> {
     for (const node of nodesOf(policy)) {
       const held = this.#held.get(node.name)?.get(checkpoint.size);

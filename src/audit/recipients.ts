@@ -1,42 +1,42 @@
 /**
- * To whom a node sends its checkpoint lines. A checkpoint needs the lines of a few nodes, and each one that is asked has to sync a file
- * and to sign. So a node asks those whose lines published its last checkpoint, and answers whoever asks it. If these do not answer, it
- * asks everybody.
+ * Chooses the peers to which a node sends its cosignatures. A checkpoint needs only a few nodes, and each one that is asked has to sync a
+ * file and sign. So a node asks the peers that cosigned its last checkpoint, and answers any peer that asks. If they do not answer, it asks
+ * all peers.
  */
 
 import type { TreeSize } from './types.js';
 
 export class Recipients {
-  /** Null: whoever answers. */
+  /** The peers that cosigned the last checkpoint; null means that all peers are asked. */
   #helpers: readonly string[] | null = null;
-  /** Peers that wait for a line of this size or a larger one. */
+  /** By peer: the smallest size for which it wants a cosignature. */
   readonly #asking = new Map<string, TreeSize>();
-  /** By size: who has been sent this node's line. */
+  /** By size: the peers that have been sent this node's cosignature. */
   readonly #told = new Map<TreeSize, Set<string>>();
 
-  /** These published a checkpoint together with this node. */
+  /** Remembers the peers that cosigned a published checkpoint with this node. */
   helped(names: readonly string[]): void {
     this.#helpers = names;
   }
 
-  /** They did not answer. */
+  /** Forgets the helpers, because they did not answer. */
   forsaken(): void {
     this.#helpers = null;
   }
 
-  /** The peer will be among the recipients once there is a line of that size. */
+  /** Notes that the peer is to be sent a cosignature as soon as there is one of at least that size. */
   asked(peer: string, size: TreeSize): void {
     this.#asking.set(peer, size);
   }
 
-  /** Peers that asked for a line of this size or a smaller one. They get it now. */
+  /** Removes and returns the peers whose requests a cosignature of this size satisfies. */
   waitingFor(size: TreeSize): readonly string[] {
     const found = [...this.#asking].flatMap(([peer, asked]) => (asked <= size ? [peer] : []));
     for (const peer of found) this.#asking.delete(peer);
     return found;
   }
 
-  /** Those whose lines this node needs and that have not been sent its own. @param peers all that could help */
+  /** The peers whose cosignatures this node needs and that have not been sent its own. @param peers all that could cosign */
   toAsk(size: TreeSize, peers: readonly string[]): readonly string[] {
     return (this.#helpers ?? peers).filter((name) => !this.isTold(name, size));
   }
@@ -51,7 +51,7 @@ export class Recipients {
     return this.#told.get(size)?.has(peer) === true;
   }
 
-  /** Lines below this size are not sent any more. */
+  /** Cosignatures below this size are no longer sent. */
   forgetBelow(size: TreeSize): void {
     for (const told of this.#told.keys()) if (told < size) this.#told.delete(told);
   }

@@ -1,10 +1,9 @@
 /**
- * The storage that the ledger needs, implemented by src/store and by the simulator. Writes are ordered but not synced:
- * the ledger is a function of the Raft log and is rebuilt from it after a crash. So the log must never be compacted
- * beyond what the ledger has synced.
+ * The storage that the ledger needs, implemented by src/store and by the simulator. Writes are ordered but not synced: the ledger is a
+ * function of the Raft log and is rebuilt from it after a crash. So the log must never be compacted beyond what the ledger has synced.
  *
- * Geometry is C2SP tlog-tiles: 256 hashes per tile, 256 leaves per entry bundle. Only full tiles and bundles are
- * written on their own; the growing right edge is part of the image.
+ * Geometry is C2SP tlog-tiles: 256 hashes per tile, 256 leaves per entry bundle. Only full tiles and bundles are written on their own; the
+ * growing right edge is part of the ledger snapshot.
  */
 
 import type { DetachedBody, LeafIndex, TreeSize } from './types.js';
@@ -33,11 +32,11 @@ export interface LedgerWrites {
   /** Full tiles: 256 × 32 bytes. */
   readonly tiles: readonly { readonly level: number; readonly index: number; readonly hashes: Uint8Array }[];
   readonly bodies: readonly DetachedBody[];
-  /** Hashes of bodies that leave the disk, after everything else is written. Some may not be there. */
+  /** Hashes of bodies to delete after everything else is written. Some of them may not be stored. */
   readonly erased?: readonly Uint8Array[];
   /** Published checkpoints, as signed notes. */
   readonly checkpoints: readonly { readonly size: TreeSize; readonly note: Uint8Array }[];
-  /** They were published long ago, and none of them is spare, however quickly they are written. */
+  /** The checkpoints were published long ago: none of them is redundant, however quickly they are written. */
   readonly oldCheckpoints?: true;
   readonly image?: LedgerImage;
   readonly origin?: LedgerOrigin;
@@ -70,36 +69,35 @@ export type FillPosition =
   | { readonly kind: 'body'; readonly after: Uint8Array };
 
 /**
- * The ledger that this one takes the place of, because its database cannot be opened by this program any more. It stays until this
- * one is whole: no other node may have its records.
+ * A previous ledger whose database this program can no longer open. It stays on disk until the new ledger is complete, because no other
+ * node may have its records.
  */
 export interface FormerLedger {
-  /** This node has cosigned so many records: a ledger that takes its place holds them all. */
+  /** The number of records that this node has cosigned. The new ledger must hold them all. */
   readonly size: TreeSize;
   /**
-   * Not null: nothing has changed on the disk yet, and what is written here is lost with the process. From this call on the new one
-   * counts, so somebody must be there who has the records.
+   * Switches to the new ledger, so another node must be known to have the records. Until then the disk is unchanged, and writes to this
+   * store are lost with the process. Null after the switch.
    */
   readonly leave: ((done: (error: Error | null) => void) => void) | null;
-  /** Why it cannot be read, and where it could: for the operator, while nobody else has the records. */
+  /** Why the ledger cannot be read here, and where it could be. Shown to the operator while no peer has the records. */
   readonly remedy: string;
-  /** The new one is whole and durable. */
+  /** Deletes the former ledger. Call it only when the new one is complete and durable. */
   remove(done: (error: Error | null) => void): void;
 }
 
 export interface LedgerStore {
-  /** Absent: there is none. */
+  /** Absent or null if there is no former ledger. */
   readonly former?: FormerLedger | null;
   loadImage(done: (error: Error | null, image?: LedgerImage | null) => void): void;
   /** Null when the ledger never began with a snapshot. */
   loadOrigin(done: (error: Error | null, origin?: LedgerOrigin | null) => void): void;
-  /** Null when nothing was kept yet. */
+  /** Loads the snapshot kept for lagging peers; null if there is none yet. */
   loadKept(done: (error: Error | null, kept?: Uint8Array | null) => void): void;
   /**
-   * Ordered, not synced. A power failure loses the end of what was written since the last sync, and it may lose more
-   * bundles and tiles than other values: a value that refers to them can survive without them. At the next start such
-   * an image is replaced by the last synced one. An origin is trusted as it is, so whatever it counts as present must
-   * be synced before it is written.
+   * Writes are ordered, but not synced. A power failure loses the end of what was written since the last sync, and it may lose more bundles
+   * and tiles than other values, so a ledger snapshot that refers to them can survive without them. The next start replaces such a snapshot
+   * by the last synced one. An origin is trusted as it is, so whatever it counts as present must be synced before it is written.
    */
   write(writes: LedgerWrites, done: (error: Error | null) => void): void;
   /** Makes everything written so far durable. */

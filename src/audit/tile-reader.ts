@@ -98,7 +98,7 @@ export class TileReader {
   }
 
   tile(level: number, index: number, done: Done<FullTile>): void {
-    // For its side effect: the tile may have become full just now.
+    // Called for its side effect: the tile may have become full just now.
     this.#edge();
     const key = tileKey({ level, index });
     const known = this.#unwrittenTiles.get(key) ?? this.#tiles.get(key);
@@ -106,7 +106,7 @@ export class TileReader {
       done(null, known);
       return;
     }
-    // The root first: a tile that cannot be checked is not read.
+    // Get the expected root first: a tile that cannot be checked is not read.
     const root = { height: TILE_HEIGHT * (level + 1), index };
     this.nodes([root], (error, hashOf) => {
       if (error !== null || hashOf === undefined) done(error);
@@ -179,10 +179,7 @@ function checkRead<T>(path: string, failure: Error | null, read: T | null | unde
   return read ?? new LedgerError('missing', path);
 }
 
-/**
- * Which leaf of a full bundle is not the one in the tree, in words; null if all are right.
- * @param hashes of the tile of level 0 above them
- */
+/** Describes the first leaf of a full bundle that is not in the tree; null if all match. @param hashes the level-0 tile above them */
 export function wrongLeaf(leaves: readonly Uint8Array[], hashes: Uint8Array): string | null {
   if (leaves.length !== TILE_WIDTH) return `${leaves.length} leaves instead of ${TILE_WIDTH}`;
   const wrong = leaves.findIndex(

@@ -1,4 +1,4 @@
-/** The vocabulary of the audit log. Hashes are 32-byte SHA-256 values; the tree is RFC 6962's. */
+/** The basic types of the audit log. Hashes are 32-byte SHA-256 values; the tree is that of RFC 6962. */
 
 /** Position of a leaf, 0-based. Below 2^53. */
 export type LeafIndex = number;

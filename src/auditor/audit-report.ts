@@ -4,16 +4,16 @@ import type { TreeHead } from '../audit/types.js';
 import { hexOf } from '../base/bytes.js';
 import type { RecordChecks, RecordCounts } from './checks/record-checks.js';
 
-/** `intact`: everything was there and is in order. `incomplete`: what was there is in order. */
+/** `intact`: everything was checked and is valid. `incomplete`: some data could not be checked, and the rest is valid. */
 export type AuditVerdict = 'intact' | 'incomplete' | 'damaged';
 
 export interface AuditFinding {
-  /** Stable; see docs/guides/auditor.md. */
+  /** A stable code, listed in docs/auditor.md. */
   readonly code: string;
   /** Where it was found: a file, a tile, a leaf, a node. */
   readonly where: string;
   readonly detail: string;
-  /** Something could not be checked; nothing contradicts the records. */
+  /** True if something could not be checked; false if something contradicts the records. */
   readonly isGap: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface AuditReport {
   readonly head: TreeHead;
   /** Size of the newest verified published checkpoint. */
   readonly published: number;
-  /** That checkpoint, for the auditor to keep; absent if one kept earlier covers more. */
+  /** That checkpoint, for the auditor to keep. Absent if a previously kept checkpoint covers more leaves. */
   readonly checkpoint?: Uint8Array;
   readonly records: RecordCounts;
   readonly findings: readonly AuditFinding[];
@@ -54,7 +54,7 @@ export const gap = (code: string, where: string, detail: string): AuditFinding =
 export const otherBody = (where: string, hash: string): AuditFinding =>
   damage('bodyMismatch', where, `the stored body does not match its hash ${hash}`);
 
-/** The detached bodies of some records were not checked. */
+/** A finding that some detached bodies were not checked because the limit was reached; empty if all were. */
 export const bodiesLeftOut = ({
   bodies,
   furtherBodies,

@@ -22,11 +22,11 @@ export async function sourceAt(connection: Connection): Promise<Source> {
   await connection.askNewest();
   const log = new LogReader(connection);
   const facts = await factsAt(connection);
-  // After the state, so that the log has every record that the state names.
+  // The log size is read after the state, so that the log has every record that the state refers to.
   return { facts, find: await recordFinder(log), evidence: () => evidenceAt(connection, log) };
 }
 
-/** Answers from the log as far as it goes now. */
+/** Returns a function that searches the log up to its present size. */
 export async function recordFinder(log: LogReader): Promise<FindRecords> {
   const end = await log.size();
   return (question) => patiently(() => log.find({ ...question, end, newest: question.oldest !== true }));
@@ -34,7 +34,6 @@ export async function recordFinder(log: LogReader): Promise<FindRecords> {
 
 const PAUSE_MS = 250;
 
-/** At the rate that a node allows. */
 async function patiently<T>(call: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

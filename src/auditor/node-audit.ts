@@ -1,7 +1,7 @@
 /**
- * Verification of a running node's log from outside: every leaf is downloaded and hashed again, and the root must be the one
- * that a majority of sites signed. All trust comes from the genesis that the auditor has: nothing that the node says is
- * believed. Other nodes must hold the same history: their checkpoints are compared, or linked by a consistency proof.
+ * Verifies a running node's log from outside. Every leaf is downloaded and hashed again, and the root must be the one that a majority of
+ * sites signed. Only the auditor's genesis is trusted, and nothing that the node says. The other nodes must hold the same history: their
+ * checkpoints are compared directly or linked by a consistency proof.
  */
 
 import { checkBody } from '../audit/fill.js';
@@ -30,7 +30,7 @@ import { membersOf } from '../operator/members-of.js';
 import type { TellProgress } from './progress.js';
 import { RecordChecks } from './checks/record-checks.js';
 
-/** What a node shows of its log. */
+/** The calls by which a node's log is read. */
 export type ShownLog = Pick<
   LogReader,
   'checkpoint' | 'leaves' | 'consistencyProof' | 'inclusionProof' | 'body'
@@ -43,7 +43,7 @@ export interface NodeAuditOptions {
   readonly others: readonly { readonly node: string; readonly reader: ShownLog }[];
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier: readonly KeptCheckpoint[];
-  /** Told of every leaf. */
+  /** Called for every leaf. */
   readonly progress?: TellProgress;
 }
 
@@ -68,7 +68,7 @@ class NodeAudit {
   readonly #edge = new TreeEdge();
   /** A head from the middle of the log, to check the node's proofs with. */
   #sample: TreeHead | null = null;
-  /** Heads that the tree must pass through, smallest last. */
+  /** Heads that the tree must pass through, sorted by descending size. */
   #targets: (TreeHead & { readonly where: string; readonly code: string })[] = [];
 
   constructor(options: NodeAuditOptions) {
@@ -123,7 +123,7 @@ class NodeAudit {
     const findings = this.#earlier.findings(size, this.#checks, (kept) => {
       const covers = `it covers ${kept.size} leaves, the verified tree has only ${size}`;
       const keep = 'Keep this checkpoint: it is the proof';
-      // One node may lag. But a quorum signed this tree, so not all of its members can be behind it.
+      // One node may lag, but a quorum signed this tree, so not all members can be behind it.
       return haveAllAnswered && heads.every((head) => head !== null && head.checkpoint.size < kept.size)
         ? damage('rolledBack', kept.name, `${covers}, and no node has it any more. ${keep}`)
         : gap('beyondLog', kept.name, `${covers}: ${node} is behind, or the log was rolled back. ${keep}`);
@@ -159,7 +159,7 @@ class NodeAudit {
     this.#findings.push(...bodiesLeftOut(this.#checks));
   }
 
-  /** From the first node that has it: a restarted node catches up on bodies last. */
+  /** Fetches a body from the first node that has it, because a restarted node catches up on bodies last. */
   async #bodyOf(
     hash: string,
     leaf: number,

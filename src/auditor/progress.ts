@@ -4,7 +4,7 @@ export type TellProgress = (leaves: number) => void;
 
 const EVERY_MS = 10_000;
 
-/** To be called for every leaf; reports about every ten seconds, so never for a short log. */
+/** Returns a callback for every leaf that reports about every ten seconds, and so never for a short log. */
 export function nowAndThen(tell: TellProgress, now: () => number = () => performance.now()): TellProgress {
   let next = now() + EVERY_MS;
   return (leaves) => {

@@ -1,6 +1,6 @@
 /**
- * A record for people and scripts. Every integer of a record becomes a decimal string, whatever its size, and bytes
- * become lower-case hex, so that the type of a field never changes.
+ * A record as JSON, for people and scripts. Every integer becomes a decimal string, whatever its size, so that the type of a field never
+ * changes. Bytes become lower-case hex.
  */
 
 import { orNull } from '../base/cbor-reader.js';
@@ -13,7 +13,7 @@ export type RecordView = Readonly<Record<string, RecordJson>>;
 /** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` and `doubtRoot` have one of the others. */
 export const bodyFields = ['details', 'statementHash', 'evidence', 'lists'] as const;
 
-/** Null when the leaf is no map of the CBOR profile. */
+/** Null if the leaf is not a map in the project's CBOR profile. */
 export function viewRecord(leaf: Uint8Array): RecordView | null {
   const view = orNull(() => viewOf(decode(leaf)));
   return typeof view === 'object' && !Array.isArray(view) ? (view as RecordView | null) : null;
@@ -29,10 +29,10 @@ function viewOf(value: CborValue): RecordJson {
 
 const isList = (value: CborValue): value is readonly CborValue[] => Array.isArray(value);
 
-/** The fields that not every record has, in short. */
+/** A short summary of the fields that are specific to this record. */
 export function summaryOf(view: RecordView): string {
   const common = ['v', 'type', 'ret', 'time', 'index', 'node', 'rnd'];
-  // The proof of an order would push aside what it says.
+  // An order's signature fields would crowd out its content.
   if ('signer' in view) common.push('statement', 'algorithm', 'signature');
   return Object.entries(view)
     .filter(([key]) => !common.includes(key))

@@ -31,21 +31,21 @@ import type { Interruption } from './subscribers/interruption-state.js';
 import type { Language } from '../base/language.js';
 
 export interface WaitingView {
-  /** Leaf of its proposal. */
+  /** The leaf of the record that proposed the order. */
   readonly leaf: LeafIndex;
   readonly command: string;
   readonly signer: string;
   readonly approvedBy: readonly string[];
-  /** How many must sign it now, whoever gave it included. */
+  /** The number of signatures that the order needs now, including the proposer's. */
   readonly signatures: number;
-  /** Who can approve it now. */
+  /** The people who may still approve the order. */
   readonly approvers: readonly string[];
   readonly until: TaiNs;
 }
 
 export interface AppliedEntry {
   readonly index: number;
-  /** Of consensus. */
+  /** The Raft term. */
   readonly term: number;
   /** Cluster time, TAI ns. */
   readonly time: TaiNs;
@@ -54,7 +54,7 @@ export interface AppliedEntry {
   readonly configuration?: Configuration;
 }
 
-/** Who takes part in consensus after a `config` entry. */
+/** The consensus participants after a `config` entry. */
 export interface Configuration {
   /** In a joint configuration: the new voters. */
   readonly voters: readonly ConfiguredNode[];
@@ -65,7 +65,7 @@ export interface Configuration {
 
 export interface ConfiguredNode {
   readonly id: string;
-  /** Identifies its data directory, 16 bytes; null while it is not known. */
+  /** Identifies the node's data directory (16 bytes); null while unknown. */
   readonly incarnation: Uint8Array | null;
 }
 
@@ -79,9 +79,9 @@ export interface MembershipView {
   readonly attested: boolean;
   /** Members whose addition was ordered and withdrawn, while consensus may still include them or be about to. */
   readonly withdrawn: readonly Member[];
-  /** Where the leader should be, whether or not a node there can lead; null: anywhere. */
+  /** The preferred site of the leader, even if no node there can lead; null if there is no preference. */
   readonly preferredSite: string | null;
-  /** The last configuration that consensus committed; null while it is the one of the genesis. */
+  /** The last configuration that consensus committed; null while the genesis configuration is in force. */
   readonly configuration: {
     readonly index: number;
     readonly payload: Uint8Array;
@@ -138,7 +138,7 @@ export type AuthorityEvent =
   | { readonly kind: 'membershipAnomaly'; readonly detail: string }
   /** A subscriber has other contacts. */
   | { readonly kind: 'subscriberChanged'; readonly subscriber: string }
-  /** There is something to tell: to these subscribers, or null for everybody. `notice` is the leaf of its record. */
+  /** A notice was recorded at leaf `notice`, for these subscribers or (null) for all of them. */
   | {
       readonly kind: 'noticed';
       readonly notice: LeafIndex;
@@ -146,7 +146,7 @@ export type AuthorityEvent =
     }
   /** A command was refused. By its `nonce` the proposer recognises it and can answer the caller. */
   | { readonly kind: 'refused'; readonly nonce: Uint8Array; readonly reason: string; readonly detail: string }
-  /** A command took effect, now or earlier. `nonce` as above. */
+  /** A command took effect, now or earlier. The proposer recognises it by its `nonce`. */
   | { readonly kind: 'accepted'; readonly nonce: Uint8Array; readonly leaf: LeafIndex | null };
 
 export interface Authority {
@@ -166,8 +166,8 @@ export interface Authority {
   /** The last release of each kind that operators gave the clock of `node`, in the order of their leaves. */
   clockReleases(node: string): readonly ClockReleased[];
   /**
-   * The device that a person's valid order stops, for a node that acts on the order before it can be committed. Null
-   * for any other act, and for an order that would be refused.
+   * Returns the device that a valid stop order names, so that a node can act before the order is committed. Returns null for any other
+   * order, and for one that would be refused.
    */
   orderedStop(
     order: OrderCommand,
@@ -176,37 +176,39 @@ export interface Authority {
   devices(): readonly Device[];
   device(id: string): Device | undefined;
   deviceByIdentity(identity: string): Device | undefined;
-  /** Audits of this node that still have a step to make, oldest first. */
+  /** The unfinished audits of this node, oldest first. */
   pending(node: string): readonly Audit[];
-  /** When time alone changes something next: an audit is void, an interruption begins or ends. The first entry after it does so. */
+  /** The next time at which an audit expires or an interruption begins or ends. The first entry after that time makes the change. */
   nextDeadline(): TaiNs | null;
   /** An audit that is pending or among the device's most recent ones. */
   audit(device: string, sequence: number): Audit | undefined;
   /** The audit that a client's (session, request) led to, if it is still remembered. */
   auditOfRequest(device: string, session: Uint8Array, request: number): Audit | undefined;
-  /** Leaves that no checkpoint boundary covers yet. */
+  /** The number of leaves that no checkpoint boundary covers yet. */
   uncovered(): number;
 
   /** The verdict that apply would reach on these facts now; null for an unknown device. */
   judge(facts: MeasurementFacts): Judgement | null;
   /**
-   * The bytes that the issuing key has to sign for this audit; null if no valid statement follows from its facts: then
-   * void it.
+   * The bytes that the issuing key must sign for this audit. Null if its facts give no valid statement; the caller then voids the audit.
    */
   toBeSigned(audit: Audit): Uint8Array | null;
   /** The certificate with this signature, for the issue command. Only after `toBeSigned` returned bytes. */
   assemble(audit: Audit, signature: Uint8Array): Uint8Array;
-  /** What a subscriber has still to be told, oldest first and at most 100 each: by each contact, and by the SDK. */
+  /** The subscriber's undelivered notices for each contact and for the SDK, oldest first and at most 100 per list. */
   mailbox(subscriber: string): Mailbox;
-  /** Hash of the text that operators have given for such notices; null: the built-in one. */
+  /** The hash of the operators' template for such notices; null if the built-in template is used. */
   noticeText(kind: NoticeKind, language: Language): Uint8Array | null;
-  /** Everybody who has contacts, or has acknowledged a notice. */
+  /** The subscribers that have contacts or have acknowledged a notice. */
   subscribers(): ReadonlyMap<string, SubscriberState>;
-  /** Of the last 30 days, newest first. @param subscriber null: to anybody */
+  /**
+   * The notices of the last 30 days, newest first.
+   * @param subscriber null for the notices to any subscriber
+   */
   notices(subscriber: string | null, most: number): readonly Notice[];
   /** The number under which SDKs and mail servers know the notice at this leaf. It differs from the leaf after a recovery. */
   noticeNumber(leaf: LeafIndex): number;
-  /** Oldest first. */
+  /** Splits a grid into slices of one call each, oldest first. */
   recoveries(): readonly RecoveryView[];
   /** The leaf of the newest recovery if it was made before version 7, so that nodes must enforce its hold; otherwise null. */
   unenforcedRecovery(): LeafIndex | null;
@@ -216,10 +218,9 @@ export interface Authority {
   /** The program version that a node reported at its last start. */
   programOf(node: string): { readonly version: string; readonly supports: number } | undefined;
 
-  /** Everybody who is, or was, registered. */
-  /** Entries and documents of the register. To be read only. */
+  /** The entries and documents of the register. Callers must not modify them. */
   register(): RegisterState;
-  /** Monthly reports on record. To be read only. */
+  /** The recorded monthly reports. Callers must not modify them. */
   reports(): ReportsState;
   /** Empty before version 7. */
   doubts(): DoubtState;
@@ -228,13 +229,13 @@ export interface Authority {
   people(): People;
   /** Orders that wait for the signatures of more people, oldest first. */
   waitingOrders(): readonly WaitingView[];
-  /** What still waits after this statement was accepted: its order, or the one that it approves. Null: that took effect. */
+  /** The order that still waits after this statement was accepted: its own, or the one that it approves. Null if that order took effect. */
   waitingAfter(statement: Uint8Array): WaitingView | null;
   /** Whether this order would be refused now. Changes nothing. */
   checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
   isSpent(spki: Uint8Array): boolean;
-  /** SHA-256 of the spent keys, hexadecimal, of which this node has not said yet that it destroyed them. */
+  /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */
   keysToDestroy(node: string): readonly string[];
   membership(): MembershipView;
   /** A present, ordered or former member. */

@@ -71,7 +71,7 @@ export class Turn {
     return this.happened === undefined ? {} : { delayed: true, happened: { ...this.happened } };
   }
 
-  /** What a record names only by its salted hash, to be kept beside the log and erased one day. */
+  /** Wraps data that a record names only by its salted hash, so that the data is stored outside the log and can be erased. */
   detached(bytes: Uint8Array): DetachedBody {
     const salt = this.digest.slice(16);
     return { hash: sha256(concat([salt, bytes])), salt, bytes };

@@ -115,7 +115,7 @@ class StateMachine implements Authority {
       state.version >= 6 && entry.configuration === undefined ? openTogether(entry.payload) : null;
     const isCommand = entry.configuration === undefined && several === null;
     const decoded = isCommand ? decodeCommand(entry.payload, state.version) : null;
-    // Taken first, because the time of the entry alone can change the state below.
+    // The snapshot is taken first, because the time of the entry alone can change the state below.
     const before = decoded !== null && recordsDigest(decoded) ? this.snapshot() : null;
     const turn = new Turn(state, this.#genesis, this.#deps, entry, sha256(entry.payload), nextLeaf);
     closeMinute(turn);
@@ -393,7 +393,7 @@ class StateMachine implements Authority {
   }
 }
 
-/** Why the seal of a command is not accepted, or null. Non-members are refused later, with their own reason. */
+/** Why the node's signature on a command is not accepted, or null. Non-members are refused later, with their own reason. */
 function faultOfSeal({ state, deps, index }: Turn, envelope: CommandEnvelope): RefusalReason | null {
   const { node, command, happened, opened } = envelope;
   if (!needsSeal(command.kind, happened !== undefined)) return null;
@@ -404,8 +404,8 @@ function faultOfSeal({ state, deps, index }: Turn, envelope: CommandEnvelope): R
 }
 
 /**
- * Applies what a node said at one moment under one seal. Each command has its own outcome, and one that is refused does not keep the
- * others from taking effect. They are remembered as one: who waited for them has the answers since the first time.
+ * Applies a signed batch of one node's commands. Each command has its own outcome, and a refused one does not affect the others. The batch
+ * is remembered as a whole and a duplicate is ignored, because the proposers got their answers the first time.
  */
 function applyTogether(turn: Turn, several: Together): 'other' {
   const { state } = turn;
@@ -434,7 +434,7 @@ function applyTogether(turn: Turn, several: Together): 'other' {
   return 'other';
 }
 
-/** As `faultOfSeal`. */
+/** Like `checkNodeSignature`, for a batch. */
 function faultOfCommonSeal({ state, deps, index, node }: Turn, several: Together): RefusalReason | null {
   const member = knownMember(state, node);
   if (member === undefined) return null;
@@ -450,7 +450,7 @@ function configured(turn: Turn, { index, payload, configuration }: AppliedEntry)
 const recordsDigest = (decoded: DecodedCommand): boolean =>
   decoded.ok && decoded.envelope.command.kind === 'stateDigest';
 
-/** A person's order that is refused here is not remembered as used. It need not be: its record will always be too long. */
+/** An order that is refused here is not remembered as used. That is safe, because its record will always be too long. */
 function dispatchRecorded(turn: Turn, command: Command): CommandOutcome {
   try {
     return dispatch(turn, command);
@@ -471,7 +471,7 @@ function refuseUnreadable(turn: Turn, { node, nonce, kind, error }: UnreadableCo
   recordRefusal(turn, kind, nonce, refusal);
 }
 
-/** The text goes only to the proposer. In the record, a release that words it differently would produce another tree. */
+/** The detail text goes only to the proposer. If it were recorded, a release that words it differently would produce another tree. */
 function recordRefusal(
   turn: Turn,
   command: string,
@@ -482,5 +482,5 @@ function recordRefusal(
   turn.events.push({ kind: 'refused', nonce, reason, detail });
 }
 
-/** Names from an unreadable payload, reduced to what is harmless wherever it is shown. */
+/** Reduces a name from an unreadable payload to characters that are safe to display. */
 const printable = (text: string): string => text.slice(0, 100).replace(/[^\x21-\x7e]/g, '?');

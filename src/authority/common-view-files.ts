@@ -17,7 +17,7 @@ export interface CommonViewFiles {
 export const CommonViewFiles = {
   encode: ({ own, nict }: CommonViewFiles): Uint8Array => encode({ own, nict }),
 
-  /** Null for anything else. */
+  /** Returns null if the bytes cannot be decoded. */
   decode(body: Uint8Array, version: number): CommonViewFiles | null {
     const max = maxFileOf(version);
     const read = parse(() =>

@@ -1,7 +1,7 @@
 /**
- * The doubts in the replicated state, from version 7 on. Which record causes which doubt is decided in src/verify/doubts/causes.ts. This
- * file tells subscribers of each change, and records the root by which a doubts file proves that it leaves nothing out: at each change,
- * once a day, and when a node asks for it.
+ * The doubts in the replicated state, from version 7 on. src/verify/doubts/causes.ts decides which record causes which doubt. This file
+ * notifies subscribers of each change, and records the root by which a doubts file proves that it is complete: at each change, once a day,
+ * and when a node asks for it.
  */
 
 import type { LeafIndex } from '../audit/types.js';
@@ -25,7 +25,7 @@ import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
 import type { Turn } from './apply-context.js';
 
-/** Cosigners' time-stamps are whole seconds, so a younger root would give no later date. */
+/** Cosigners' time-stamps are whole seconds, so a more recent root would not give a later date. */
 const MIN_ROOT_INTERVAL = NS_PER_S;
 
 /** The tree of lists in the last `doubtRoot` record. It is built again only when a doubt or the set of devices has changed. */
@@ -45,12 +45,14 @@ export interface DoubtState extends KnownDoubts {
 
 export const bornDoubts: DoubtState = { ...NO_DOUBTS, lastRoot: null };
 
-/** The state of earlier versions did not keep what their doubts follow from. They are unknown until an order enters them. */
+/** Earlier versions did not keep the causes of doubts in the state, so those doubts are unknown until an order enters them. */
 export function beginDoubts({ state }: Turn, raised: LeafIndex): void {
   if (state.version === DOUBTS_VERSION) state.doubts = { ...bornDoubts, unknownUntil: raised };
 }
 
-/** Takes the records of this entry from `first` on into account. Call it after a command has made records that can cause or change a doubt. */
+/**
+ * Updates the doubts from this entry's records, starting at leaf `first`. Call it after making records that can cause or change a doubt.
+ */
 export function noteDoubts(turn: Turn, first: LeafIndex): void {
   const { state } = turn;
   if (state.version < DOUBTS_VERSION) return;
@@ -79,7 +81,7 @@ function tell(turn: Turn, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined)
   const { id, cause, since, until } = doubt;
   const gained = doubt.devices.filter((device) => was?.devices.includes(device) !== true);
   const isRaised = was === undefined || gained.length > 0;
-  // A device that is added to a withdrawn doubt has nothing to be told.
+  // No notice is sent for a device that is added to a withdrawn doubt.
   if (isRaised && isWithdrawn(doubt)) return;
   // A witness certifies nothing, so a fault of its clock concerns no subscriber.
   if (doubt.node !== null && memberInForce(turn.state, doubt.node)?.kind === 'witness') return;
@@ -95,7 +97,7 @@ function tell(turn: Turn, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined)
   });
 }
 
-/** A node asks for a root of the present time, because somebody fetches a doubts file. */
+/** Records a root with the present time. A node asks for one when somebody fetches a doubts file. */
 export function renewDoubtRoot(turn: Turn): CommandOutcome {
   const { lastRoot } = turn.state.doubts;
   const isFresh =
@@ -141,7 +143,7 @@ export const digestOfDevices = (ids: readonly string[]): Uint8Array => sha256(by
 
 // ---- in a snapshot of the state ------------------------------------------------------------------------------------
 
-/** Absent while nothing has happened, and so always before version 7. */
+/** Undefined while the doubt state is empty, as it always is before version 7. */
 export const doubtStateBody = ({ doubts, unknownUntil, lastRoot }: DoubtState): CborObject | undefined =>
   doubts.length === 0 && unknownUntil === null && lastRoot === null
     ? undefined

@@ -1,4 +1,4 @@
-/** What the state machine can throw: a malformed first policy or state image, and a version that this program does not know. */
+/** The errors that the state machine can throw: a malformed first policy or snapshot, and a version that this program does not know. */
 
 import { CodedError } from '../base/errors.js';
 
@@ -19,14 +19,14 @@ export const newerVersion = (version: number): AuthorityError =>
     `the cluster has raised its state machine to version ${version}, which this program does not know; run the newer program that the other nodes run`,
   );
 
-/** A cluster that never left the versions from before the first release. */
+/** The error for a cluster whose state machine version predates the first release. */
 export const olderVersion = (version: number): AuthorityError =>
   new AuthorityError(
     'STATE_OLDER',
     `the cluster is at state machine version ${version}, and this program begins with version 5; run the program that it ran before, raise it there step by step (taactl node raise-version), then start this one`,
   );
 
-/** An image of the state that this program did not write, or that was damaged since. */
+/** The error for a snapshot that this program did not write, or that has been damaged. */
 export function malformedState(detail: string, cause?: unknown): AuthorityError {
   return new AuthorityError(
     'STATE_MALFORMED',

@@ -1,23 +1,20 @@
-/**
- * Files that orders bring, as detached bodies. What the version of the state machine says about them: by which rules they are
- * read, and how large they may be.
- */
+/** The parsing rules and size limits, by state machine version, for the files that orders carry as detached bodies. */
 
 import { TimeTransferError, type FileRules } from '../time/transfer-text.js';
 import { refuse, type CommandOutcome } from './refusals.js';
 
-/** Since version 6, files are read as receivers and people write them. */
+/** From version 6 on, the parsers accept files as receivers and people write them in practice. */
 export const fileRulesOf = (version: number): FileRules => (version < 6 ? 'definition' : 'practice');
 
-/** The largest details that are kept beside a registration, and before version 6 the largest detached body of all. */
+/** The size limit of a registration's details, in bytes. Before version 6 it applied to every detached body. */
 export const MAX_DETAILS = 524_288;
 
 /** The largest detached body: the files of both receivers for one day, with every code of every satellite. */
 export const MAX_BODY = 2_097_152;
 
 /**
- * A body is part of one entry of the consensus log, which travels as a whole. Between distant sites the largest needs a line of
- * 20 Mbit/s to arrive within the time in which followers expect to hear of their leader.
+ * A body is part of one Raft log entry, which is sent as a whole. Between distant sites the largest body needs a 20 Mbit/s link to arrive
+ * before the followers' election timeout.
  */
 export const maxBodyOf = (version: number): number => (version < 6 ? MAX_DETAILS : MAX_BODY);
 
@@ -25,7 +22,7 @@ export const maxBodyOf = (version: number): number => (version < 6 ? MAX_DETAILS
 export function latin1(bytes: Uint8Array): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += 4096) {
-    // Spread, the octets would take seven times as long, and every node does this while it applies an entry.
+    // A spread argument would take seven times as long, and every node runs this while it applies an entry.
     text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + 4096)) as string;
   }
   return text;

@@ -1,4 +1,4 @@
-/** What the parts of a state image have in common. */
+/** Helpers shared by the code that decodes the parts of a snapshot. */
 
 import { CborError, type CborMap, type CborValue } from '../base/cbor.js';
 import { isMap, readMap, type CborReader } from '../base/cbor-reader.js';

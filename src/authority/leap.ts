@@ -1,7 +1,4 @@
-/**
- * What nodes say of leap seconds: whether the list that they use is the approved one. A node whose own list is another does not
- * issue (src/node).
- */
+/** Records a node's leap-second check, and whether the node uses the approved list. A node with another list does not issue (src/node). */
 
 import { accept, type CommandOutcome } from './refusals.js';
 import type { Testimony } from './commands/node-commands.js';

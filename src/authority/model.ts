@@ -1,6 +1,6 @@
 /**
- * The replicated model: who is audited, under which policy, and what became of every audit. Everything here is a
- * function of the log; nothing is a node's own opinion or configuration.
+ * The types of the replicated model: devices, policies, and audits with their outcomes. Everything here is a function of the log; nothing
+ * depends on a node's own view or configuration.
  */
 
 import type { DrillDays } from '../register/drills.js';
@@ -43,7 +43,7 @@ export interface PolicyTerms {
  */
 export type ConfirmBy = ConfirmedBy;
 
-/** How many people must sign an order of a class, and in which roles somebody approves what another one has proposed. */
+/** How many people must sign an order of a class, and which roles may approve another person's proposal. */
 export interface Approval {
   readonly signatures: number;
   readonly roles: readonly PersonRole[];
@@ -67,7 +67,7 @@ export interface ClusterPolicy extends PolicyTerms {
   readonly approvals?: Approvals;
   /** From state machine version 6 on: day of the next month on which monthly reports are made, 1 … 28. Absent: `DEFAULT_REPORT_DAY`. */
   readonly reportDay?: number;
-  /** How long before it begins an interruption of the service, and its end, is announced. See `noticePeriods`. */
+  /** How far in advance an interruption and the termination of the service must be announced. See `noticePeriods`. */
   readonly suspensionNotice?: DurNs;
   readonly terminationNotice?: DurNs;
   /** From state machine version 6 on: after how many days each drill is due again. */
@@ -83,10 +83,10 @@ export type ClockRelease = (typeof clockReleases)[number];
 
 /** A leap-seconds.list that an administrator approved. POSIX seconds. */
 export interface ApprovedLeapTable {
-  /** Its check word, 40 hexadecimal digits: nodes compare the list that they use by it. */
+  /** The list's checksum, 40 hexadecimal digits. Nodes compare it with that of the list that they use. */
   readonly hash: string;
   readonly updated: bigint;
-  /** From then on it says nothing about new leap seconds. */
+  /** After this time the list says nothing about new leap seconds. */
   readonly expires: bigint;
   /** The offset in its last line. */
   readonly taiMinusUtc: number;
@@ -94,7 +94,7 @@ export interface ApprovedLeapTable {
   readonly leaf: LeafIndex;
 }
 
-/** What an operator put on record about the end of one month. */
+/** An operator's record of whether a month ends with a leap second. */
 export interface LeapEntry {
   /** The 00:00:00 UTC that begins the next month, POSIX seconds. */
   readonly midnight: bigint;
@@ -130,7 +130,7 @@ export interface AuditSample {
   readonly t4: TaiNs;
 }
 
-/** The facts of one measurement, as the measuring node testifies to them. Integers only. */
+/** The facts of one measurement, as the measuring node reports them. All numbers are integers. */
 export interface MeasurementFacts {
   readonly device: string;
   /** 16 bytes chosen by the client at connect; with `request` it makes an audit exactly-once. */
@@ -192,9 +192,9 @@ export interface Audit {
   readonly judgement: Judgement;
   readonly policy: AuditPolicy;
   readonly policyVersion: number;
-  /** In force at the measurement. The certificate states these, even if the policy has changed since. */
+  /** The terms in force at the measurement. The certificate states these, even if the policy has changed since. */
   readonly terms: PolicyTerms;
-  /** Cluster time after which it is voided. */
+  /** The cluster time after which the audit is voided. */
   readonly deadline: TaiNs;
   readonly stage: AuditStage;
   /** Null until the audit is confirmed. */
@@ -219,15 +219,15 @@ export interface Credential {
   /** DER SubjectPublicKeyInfo of the key in the client's TLS certificate; it also signs readings. */
   readonly spki: Uint8Array;
   readonly suspended: boolean;
-  /** Somebody else may have it. It is suspended, and for ever. Undefined: no. */
+  /** Set if somebody else may have the key, which is then suspended permanently. */
   readonly compromised?: true | undefined;
 }
 
-/** What a measurement says of its device from state machine version 6 on; before, it stays as it was born. */
+/** What each measurement records about its device from state machine version 6 on. Before that, it keeps its initial values. */
 export interface Standing {
-  /** Number of its last audit that failed; 0 if none did. */
+  /** The number of the device's last failed audit; 0 if none failed. */
   readonly lastFailure: number;
-  /** How often its permission to issue was restricted or given back: stops, releases, keys that were suspended. */
+  /** How often the device's permission to issue was restricted or given back: stops, releases and key suspensions. */
   readonly restrictions: number;
   /** SHA-256(salt ‖ body) of the certificates of its time-stamping units, or null. */
   readonly units: Uint8Array | null;
@@ -243,9 +243,9 @@ export interface Device {
   /** Overrides of the cluster's audit policy. */
   readonly policy: Partial<AuditPolicy>;
   readonly stop: Stop | null;
-  /** From version 7 on: nobody has signed for the device since the last recovery. */
+  /** Set while the device has not been released since the last recovery (from version 7 on). */
   readonly held?: true | undefined;
   readonly lastSequence: number;
-  /** Undefined while nothing has happened to it. */
+  /** Undefined while the standing has its initial values. */
   readonly standing?: Standing | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * A part of the state that is large and seldom changes, while an image is written every second and read at every start. In the image it
- * is one byte string, which is unpacked when the list is first needed, and packed again only after a change.
+ * A large part of the state that seldom changes, while a snapshot is written every second and read at every start. In the snapshot it is
+ * one byte string, which is unpacked when the list is first needed, and packed again only after a change.
  */
 
 export interface Packing<K, T> {
@@ -13,7 +13,7 @@ export class PackedList<K, T> {
   readonly #packing: Packing<K, T>;
   #map: Map<K, T> | null = null;
   #bytes: Uint8Array;
-  /** What `#bytes` holds. Identity tells a change, because values of the state are replaced, never modified. */
+  /** The values encoded in `#bytes`. Comparing by identity detects a change, because values of the state are replaced, never modified. */
   #packed: readonly T[] = [];
 
   constructor(packing: Packing<K, T>, bytes = packing.pack([])) {
@@ -21,7 +21,10 @@ export class PackedList<K, T> {
     this.#bytes = bytes;
   }
 
-  /** To be read and changed. @throws AuthorityError */
+  /**
+   * The unpacked list, which callers may modify.
+   * @throws AuthorityError
+   */
   get map(): Map<K, T> {
     if (this.#map === null) {
       this.#map = this.#packing.unpack(this.#bytes);

@@ -15,11 +15,11 @@ import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from 
 import type { RecordFields } from './records.js';
 
 const MAX_LENGTH = 3_653n * DAY;
-/** People who must sign one order. */
+/** The most signatures that a policy can require for one order. */
 const MAX_SIGNATURES = 8;
 
 export const DEFAULT_REPORT_DAY = 20;
-/** Every month has it. */
+/** The last day that every month has. */
 const LAST_REPORT_DAY = 28;
 
 export const DEFAULT_AUDIT_POLICY: AuditPolicy = {
@@ -38,7 +38,7 @@ type RecordedChange = {
   readonly [K in Exclude<keyof RecordedPolicy, 'audit' | 'version'>]?: RecordedPolicy[K] | undefined;
 } & { readonly audit: RecordFields<'devicePolicy'>['policy'] };
 
-/** A change of the cluster's policy. What is absent stays as it is. */
+/** A change of the cluster's policy. Absent fields keep their values. */
 export interface PolicyChange {
   readonly audit: Partial<AuditPolicy>;
   readonly taaAlarm?: DurNs;
@@ -59,11 +59,11 @@ export interface PolicyChange {
 
 const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice', 'drillDays'] as const;
 
-/** A part that only state machine version 6 knows; undefined if there is none. */
+/** The name of a field that needs state machine version 6; undefined if there is none. */
 export const partSince6 = (policy: PolicyChange | ClusterPolicy): (typeof since6)[number] | undefined =>
   since6.find((part) => policy[part] !== undefined);
 
-/** How long before the service is interrupted, or ends, subscribers are told; a week and a quarter of a year unless the policy says. */
+/** How far in advance subscribers are notified of an interruption (by default 7 days) and of termination (by default 91 days). */
 export const noticePeriods = ({
   suspensionNotice = durNs(7n * DAY),
   terminationNotice = durNs(91n * DAY),
@@ -126,7 +126,7 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
   };
 }
 
-/** Only what is there: an absent value is not the same bytes as none. */
+/** Copies only the fields that are set, so that an unset field stays absent. */
 const noticesIn = ({
   suspensionNotice,
   terminationNotice,
@@ -272,7 +272,7 @@ function readApproval(reader: CborReader): Approval {
   return { signatures, roles };
 }
 
-/** A lease of zero length is allowed: audits that certify without permitting anything. */
+/** Only the lease may be zero, which gives audits that certify without permitting the device to issue. */
 function lengthIf<K extends string>(reader: CborReader, key: K): { readonly [P in K]?: DurNs } {
   const value = reader.optionalInt64(key);
   if (value === undefined) return {};

@@ -1,10 +1,10 @@
 /**
- * Records: the leaves of the audit log. A leaf is small and permanent: a deterministic CBOR map with text keys,
- * readable without a schema. It names clients only by opaque ids and contains 16 unguessable bytes, so that its hash
- * reveals nothing. Records are made only by apply, so that every node makes the same ones.
+ * Records are the leaves of the audit log. A leaf is small and permanent: a deterministic CBOR map with text keys, readable without a
+ * schema. It names clients only by opaque ids and contains 16 unguessable bytes, so that its hash reveals nothing. Only apply makes
+ * records, so that every node makes the same ones.
  *
- * `recordCatalogue` lists everything that is recorded and how long it is kept. Every record type has a retention class
- * (accreditation criteria O7, O7.1).
+ * `recordCatalogue` lists everything that is recorded and how long it is kept. Every record type has a retention class (accreditation
+ * criteria O7, O7.1).
  */
 
 import type { TaiNs } from '../time/types.js';
@@ -15,7 +15,7 @@ import { sha256 } from '../base/crypto.js';
 import type { RecordDeclaration } from './records/declaration.js';
 import { recordTypes, type RecordFields, type RecordType } from './records/index.js';
 
-/** Retention classes, with the shortest time for which a record of the class is kept. Years. */
+/** The retention classes, each with the minimum number of years for which its records are kept. */
 export const retentionClasses = {
   /** Certificates, the measurements and clocks behind them, and people's orders. */
   evidence: { minimumYears: 10 },

@@ -1,7 +1,6 @@
 /**
- * Why a command was refused: one closed list, recorded with every refusal (docs/reference/formats.md). A reason is never renamed
- * or reused. A refused command changes nothing but adds the record of its refusal, which holds the reason and not the
- * text: programs may word it differently.
+ * The closed list of reasons for refusing a command (docs/formats.md). A reason is never renamed or reused. A refused command only adds the
+ * record of its refusal, which holds the reason but not its text, because programs may word the text differently.
  */
 
 export const refusalReasons = {

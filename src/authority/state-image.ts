@@ -1,8 +1,7 @@
 /**
- * Encodes the whole state, and decodes it. The encoding is deterministic: equal states give equal bytes, however they
- * were reached, so that nodes can compare digests. Decoding is strict: only what `encodeState` writes is accepted; the
- * lists of the register are examined when they are first needed. A snapshot of a newer format or state machine is
- * refused with the remedy.
+ * Encodes and decodes a snapshot of the whole state. The encoding is deterministic: equal states give equal bytes, however they were
+ * reached, so that nodes can compare digests. Decoding is strict and accepts only what `encodeState` writes; the lists of the register are
+ * checked when they are first needed. A snapshot of a newer format or state machine is refused with the remedy.
  */
 
 import { taiNs } from '../time/types.js';
@@ -49,9 +48,9 @@ import {
 import { serviceScopes, type Interruption } from './subscribers/interruption-state.js';
 
 /**
- * The newest format. 2 added the members, 3 the people, 4 the releases of clocks, 5 the preferred site. A state of an
- * earlier state machine version than 6 is written in the oldest format that can express it: the parts that a newer one
- * adds are then still as they were in the genesis. From version 6 on, the format has the number of the state machine version.
+ * The newest format. Format 2 added the members, 3 the people, 4 the releases of clocks, 5 the preferred site. Before state machine version
+ * 6, a state is written in the oldest format that can express it, and the omitted parts are as in the genesis. From version 6 on, the
+ * format number equals the state machine version.
  */
 export const SNAPSHOT_VERSION = 7;
 
@@ -96,7 +95,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
   });
 }
 
-/** Without the text of a refusal: releases may word it differently, and the digest of the state is recorded. */
+/** Omits the text of a refusal, because releases may word it differently and the digest of the state is recorded. */
 const outcomeBody = (outcome: CommandOutcome): CborObject =>
   outcome.ok ? { ...outcome } : { ok: false, reason: outcome.reason };
 
@@ -115,7 +114,7 @@ function mapped<T>(map: ReadonlyMap<string, T>, body: (value: T) => CborObject):
   return new Map([...map].map(([key, value]) => [key, body(value)]));
 }
 
-/** Absent while it is empty, like in images from before it existed. */
+/** Undefined while empty, as in snapshots from before this field existed. */
 function leapBody({ table, entries }: ApprovedLeap): CborObject | undefined {
   if (table === null && entries.length === 0) return undefined;
   return { table: table === null ? null : { ...table }, entries: entries.map((entry) => ({ ...entry })) };
@@ -199,7 +198,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
   };
   if (formatOf(state) !== format) throw malformedState(`format ${format} does not say what it holds`);
   state.nextDeadline = earliestDeadline(state);
-  // Encoded now, while nobody waits for this node. Otherwise its first image would take longer than a leader may stay silent.
+  // Fills the encoding cache now, while nobody waits for this node. Otherwise its first snapshot could outlast the election timeout.
   for (const { recent } of devices.values()) recent.forEach(auditBody);
   return state;
 }
@@ -262,7 +261,7 @@ function readCommands(reader: CborReader): CommandMemory {
   return memory;
 }
 
-/** Absent while it is empty. */
+/** The snapshot omits this part while it is empty. */
 function readDelayable(reader: CborReader): Map<string, Uint8Array> {
   const entries = reader.optionalArray('delayable', (value, path) =>
     readMap(value, path, (entry): [string, Uint8Array] => {

@@ -22,7 +22,7 @@ import type { SpentKeys } from './members/revoked-keys.js';
 import { SEAL_LASTS } from './commands/seal.js';
 import type { Interruption } from './subscribers/interruption-state.js';
 
-/** The state machine versions that this program can apply. What the newest one changes stands where the code compares `version` with it. */
+/** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
 export const OLDEST_VERSION = 5;
 export const SUPPORTED_VERSION = 7;
 
@@ -36,7 +36,7 @@ export const REMEMBERED_AUDITS = MAX_SESSIONS;
 export const MAX_PENDING = 64;
 /** Registered devices. The limit keeps an operator's key from filling the memory and the disks of all nodes. */
 export const MAX_DEVICES = 4_096;
-/** Keys per device. Suspended keys count, because they are kept: none of them must ever pass for a new one. */
+/** Keys per device. Suspended keys count, because they are kept so that they can never be registered as new. */
 export const MAX_CREDENTIALS = 256;
 /** Signed statements of one person that are remembered until they expire. */
 export const MAX_STATEMENTS = 4_096;
@@ -46,23 +46,23 @@ export const MAX_COMMANDS = SEAL_LASTS;
 export const MAX_DELAYED = 512;
 /** Pairs of identity and reason that are counted separately within one minute of denials. */
 export const MAX_DENIALS = 512;
-/** Orders that wait for approval: of all people, and of one. */
+/** The most orders that may wait for approval: in total, and per person. */
 export const MAX_WAITING = 64;
 export const MAX_WAITING_EACH = 16;
-/** Midnights for which an operator's entry is remembered: the newest ones. */
+/** The number of operators' leap-second entries that are kept; the newest midnights win. */
 export const MAX_LEAP_ENTRIES = 64;
 
 export interface SessionState {
   readonly id: Uint8Array;
-  /** The node that it was last opened with. */
+  /** The node at which the session was last opened. */
   readonly node: string;
-  /** Requests of a session only count up. −1 before the first. */
+  /** The highest request number, which only grows; −1 before the first request. */
   readonly lastRequest: number;
 }
 
 export interface DeviceState {
   device: Device;
-  /** Oldest first. */
+  /** Splits a grid into slices of one call each, oldest first. */
   sessions: readonly SessionState[];
   /** Finished audits, in order of their sequence. */
   recent: readonly Audit[];
@@ -80,7 +80,7 @@ export interface StatementMemory {
   readonly expires: TaiNs;
   readonly outcome: CommandOutcome;
   readonly signer: string;
-  /** From version 6 on, for a stop order: since when it is on record as carried out. */
+  /** For a stop order, from version 6 on: the earliest recorded time of its execution. */
   readonly since?: TaiNs | undefined;
 }
 
@@ -99,9 +99,9 @@ export interface WaitingOrder {
   readonly bodySalt: Uint8Array;
   /** The record of its proposal. */
   readonly leaf: number;
-  /** Cluster time until which it waits. */
+  /** The cluster time at which the order expires. */
   readonly until: TaiNs;
-  /** Names of those who approved it, in this order. */
+  /** The names of the approvers, in the order of their approvals. */
   readonly approvedBy: readonly string[];
 }
 
@@ -136,15 +136,15 @@ export interface State {
   /** By node: the last release of each kind, in the order of their leaves. */
   readonly releases: Map<string, readonly ClockReleased[]>;
   readonly register: RegisterState;
-  /** What subscribers are still to be told. */
+  /** The notices that are still to be delivered to subscribers. */
   readonly outbox: Outbox;
   readonly reports: ReportsState;
   spentKeys: SpentKeys;
   doubts: DoubtState;
   readonly backups: Backups;
-  /** Of the service: planned, in force or final, in the order in which they changed. */
+  /** The planned, active and final interruptions of the service, in the order in which they last changed. */
   interruptions: readonly Interruption[];
-  /** Those since state machine version 7, oldest first. */
+  /** The recoveries since state machine version 7, oldest first. */
   recoveries: readonly Recovery[];
   /** Leaves since the last checkpoint boundary, and when that was. */
   uncovered: number;

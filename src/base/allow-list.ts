@@ -54,7 +54,7 @@ export const allowList = {
   ] as readonly AllowedAlgorithm[],
 } as const;
 
-/** Cryptography outside of the list, each with the one place that may use it and why. Its use is on record. */
+/** Exceptions to the allow-list, each with its only permitted use and the reason. Their use is recorded. */
 export const allowListExceptions = [
   {
     name: 'nts-monitor',

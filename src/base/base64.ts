@@ -20,7 +20,7 @@ function digit(value: number): string {
   return ALPHABET.charAt(value & 63);
 }
 
-/** DER as programs and people pass it on: as it is, or as PEM or Base64, with a byte order mark or other line ends. */
+/** Extracts DER from raw bytes, PEM or Base64. Tolerates a byte order mark and any line endings. */
 export function withoutArmour(bytes: Uint8Array): Uint8Array {
   const text = lenientUtf8.decode(bytes);
   const inner = /-----BEGIN [A-Z0-9 ]+-----([^-]+)-----END/.exec(text)?.[1] ?? text;

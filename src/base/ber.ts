@@ -9,9 +9,9 @@
 import { concat } from './bytes.js';
 import { DerError, DerReader, encode, Tag } from './der.js';
 
-/** Of elements of indefinite length, or of segments, within each other. Real tokens stay below 20. */
+/** Maximum nesting of indefinite-length elements or segments. Real tokens stay below 20. */
 export const MAX_BER_DEPTH = 64;
-/** Of one level. The longest real lists are the segments of a large octet string, each of 1,000 bytes. */
+/** Maximum number of elements on one level. The longest real lists are the 1,000-byte segments of a large octet string. */
 export const MAX_BER_ELEMENTS = 20_000;
 
 const CONSTRUCTED = 0x20;
@@ -23,7 +23,7 @@ export interface BerElement {
   readonly tag: number;
   /** Without the end-of-contents octets. */
   readonly content: Uint8Array;
-  /** The offset behind the element. */
+  /** The offset of the first byte after the element. */
   readonly end: number;
 }
 
@@ -31,7 +31,7 @@ interface Header {
   readonly tag: number;
   /** The offset of the contents. */
   readonly start: number;
-  /** Null: indefinite. */
+  /** Null for an indefinite length. */
   readonly length: number | null;
 }
 

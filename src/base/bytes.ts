@@ -1,17 +1,17 @@
-/** Operations on octet strings that the readers and writers of formats share. All copy or compare; none keeps a reference. */
+/** Byte-string helpers shared by encoders and decoders. They copy or compare, and never keep a reference. */
 
 const utf8 = new TextEncoder();
 
 /** The UTF-8 octets of `text`. */
 export const bytesOf = (text: string): Uint8Array => utf8.encode(text);
 
-/** @param before octets that are left free, for the caller to fill in */
+/** @param before number of octets to leave free at the start, for the caller to fill in */
 export function concat(parts: readonly Uint8Array[], before = 0): Uint8Array {
   const whole = new Uint8Array(before + lengthOf(parts));
   let at = before;
   for (const part of parts) {
     const { length } = part;
-    // Below this a loop is faster than a call of the runtime, and most parts are a few octets.
+    // For short parts, which are the majority, a loop is faster than calling `set`.
     if (length > 32) whole.set(part, at);
     else for (let i = 0; i < length; i++) whole[at + i] = part[i] as number;
     at += length;

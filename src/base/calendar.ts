@@ -1,6 +1,6 @@
 /**
- * Certificate times (RFC 5280 §4.1.2.5) as POSIX seconds, without Date. Neither POSIX time nor X.509 can name 23:59:60, so the
- * validity of a certificate is exact to one second around a leap second.
+ * Converts certificate times (RFC 5280 §4.1.2.5) to and from POSIX seconds, without Date. Neither POSIX time nor X.509 can name 23:59:60,
+ * so the validity of a certificate is exact to one second around a leap second.
  */
 
 import { NS_PER_S, type TaiNs } from '../time/types.js';

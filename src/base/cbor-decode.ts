@@ -36,7 +36,7 @@ export function decode(bytes: Uint8Array, limits: CborLimits = DEFAULT_CBOR_LIMI
   if (bytes.length > limits.maxBytes) {
     throw new CborError('tooLarge', 'byte 0', `${bytes.length} bytes exceed the limit of ${limits.maxBytes}`);
   }
-  // A plain view: on a Buffer `slice` would not copy.
+  // Use a plain Uint8Array view, because `slice` on a Buffer does not copy.
   const parser = new Parser(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
   const value = parser.value(limits.maxDepth);
   parser.end();
@@ -148,7 +148,7 @@ class Parser {
     }
   }
 
-  /** A length or count. Each item takes at least `itemBytes`, so a false count cannot make us allocate more than the input. */
+  /** Reads a length or count. Each item takes at least `itemBytes`, so a false count cannot make us allocate more than the input. */
   #length(initial: number, itemBytes: number): number {
     const length = this.#argument(initial);
     if (typeof length === 'bigint' || length * itemBytes > this.#bytes.length - this.#at) {

@@ -35,8 +35,8 @@ export function encode(value: CborInput): Uint8Array {
 }
 
 /**
- * Encodes a value that will be part of many others: they copy its bytes. Its nesting is not counted when it is embedded, so the
- * caller has to keep the whole within the limit.
+ * Pre-encodes a value that will be embedded in many others, which then copy its bytes. Its nesting is not counted when it is embedded, so
+ * the caller must keep the whole within the depth limit.
  */
 export function encodeOnce(value: CborInput): EncodedCbor {
   return new Encoded(encode(value));
@@ -54,8 +54,8 @@ class Encoded implements EncodedCbor {
 let scratch: Uint8Array<ArrayBuffer> = new Uint8Array(4096);
 const MAX_KEPT_SCRATCH = 1 << 20;
 /**
- * Byte strings of at least this length bypass the scratch area and are copied only once, into the result. The image of a large
- * state consists almost entirely of them.
+ * Byte strings of at least this length bypass the scratch area and are copied only once, into the result. The snapshot of a large state
+ * consists almost entirely of them.
  */
 const LONG = 1024;
 

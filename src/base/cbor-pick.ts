@@ -1,6 +1,6 @@
 /**
- * Reads some keys of an encoded map and steps over the others: a record of the log holds kilobytes of evidence, and whoever goes through
- * millions of them for a few fields has no use for it.
+ * Decodes selected keys of a CBOR map and skips the rest. A log record holds kilobytes of evidence, which a scan of millions of records for
+ * a few fields does not need.
  */
 
 import { decode } from './cbor-decode.js';
@@ -14,12 +14,12 @@ import {
   type CborValue,
 } from './cbor-value.js';
 
-/** The length of longer texts does not stand in their first byte. */
+/** The longest text whose length fits into its initial byte. */
 const SHORT = 23;
 
-/** Picks these keys of a map. */
+/** Decodes a fixed set of keys from encoded maps. */
 export class Picker {
-  /** By a hash of their letters: to make a text of every key that is stepped over would take longer than all else. */
+  /** Indexed by a hash of the key's bytes, because creating a string for every skipped key would dominate the cost. */
   readonly #wanted: ReadonlyMap<number, string>;
 
   constructor(wanted: Iterable<string>) {
@@ -27,7 +27,7 @@ export class Picker {
   }
 
   /**
-   * The map without the other keys. What is stepped over is not checked: for bytes that somebody has verified.
+   * Returns the wanted keys only. Skipped values are not validated, so use it only on verified bytes.
    * @throws CborError
    */
   pick(bytes: Uint8Array): CborMap {
@@ -47,10 +47,10 @@ export class Picker {
   }
 }
 
-/** Recognises a map that is the one before it again, but for what its byte strings hold: that is much quicker than to pick from it. */
+/** Detects that a map equals the previous one except for the contents of its byte strings. That is much faster than decoding it. */
 export class Repetitions {
   #last: Uint8Array = new Uint8Array(0);
-  /** Null until they are needed. */
+  /** The positions to compare in `#last`; null until first needed. */
   #positions: readonly number[] | null = null;
 
   /** @param bytes must not change afterwards @throws CborError */
@@ -68,7 +68,7 @@ export class Repetitions {
   }
 }
 
-/** Where the bytes of an encoded value are that do not belong to the contents of a byte string. */
+/** Returns the offsets of all bytes of an encoded value except the contents of byte strings. */
 function outsideByteStrings(bytes: Uint8Array): readonly number[] {
   const positions: number[] = [];
   const place = new Place(bytes);
@@ -82,14 +82,14 @@ function outsideByteStrings(bytes: Uint8Array): readonly number[] {
   return positions;
 }
 
-/** Whether the key stands there: another one may have the same hash. */
+/** Whether the bytes just before `end` spell the key. Another key may have the same hash. */
 function isBefore(bytes: Uint8Array, end: number, key: string): boolean {
   const start = end - key.length;
   for (let i = 0; i < key.length; i++) if (bytes[start + i] !== key.charCodeAt(i)) return false;
   return true;
 }
 
-/** Most are short names, which need no decoder. */
+/** Decodes one value. Most values are short ASCII names, which take a fast path. */
 function valueIn(bytes: Uint8Array, start: number, end: number): CborValue {
   const length = (bytes[start] as number) - (MAJOR_TEXT << 5);
   if (length < 0 || length > SHORT) return decode(bytes.subarray(start, end));
@@ -109,7 +109,7 @@ const hashOf = (bytes: Uint8Array): number => bytes.reduce(next, 0);
 class Place {
   readonly #bytes: Uint8Array;
   position = 0;
-  /** Of the last head. Not exact beyond 2^53, where it is an integer's and of no use here. */
+  /** The argument of the last head. It is inexact beyond 2^53, which only affects integer values, and those are not read here. */
   argument = 0;
 
   constructor(bytes: Uint8Array) {
@@ -129,14 +129,14 @@ class Place {
     return initial >>> 5;
   }
 
-  /** Of the text behind the last head. */
+  /** Consumes and hashes the text that follows the last head. */
   hash(): number {
     let hash = 0;
     for (let i = this.argument; i > 0; i--) hash = next(hash, this.#byte());
     return hash;
   }
 
-  /** Steps over one value with all that is in it. */
+  /** Skips one value, including everything nested in it. */
   skip(): void {
     for (let values = 1; values > 0; values--) {
       const major = this.head();

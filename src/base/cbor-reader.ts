@@ -36,7 +36,7 @@ export function decodeMap<T>(
   return readMap(decode(bytes, limits), name, read);
 }
 
-/** The same for a map that is decoded already. */
+/** Like `decodeMap`, for a map that is already decoded. */
 export function readMap<T>(value: CborValue, name: string, read: (reader: CborReader) => T): T {
   if (!isMap(value)) throw new CborError('wrongType', name, 'a map is expected');
   const reader = new CborReader(value, name);
@@ -48,7 +48,7 @@ export function readMap<T>(value: CborValue, name: string, read: (reader: CborRe
 export type Parsed<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: CborError };
 
-/** Turns a reader that throws CborError into a total function. */
+/** Runs `read` and returns a CborError as a value instead of throwing it. */
 export function parse<T>(read: () => T): Parsed<T> {
   try {
     return { ok: true, value: read() };
@@ -58,7 +58,7 @@ export function parse<T>(read: () => T): Parsed<T> {
   }
 }
 
-/** What `read` returns; null where it throws CborError. */
+/** Returns the result of `read`, or null if it throws CborError. */
 export function orNull<T>(read: () => T): T | null {
   const parsed = parse(read);
   return parsed.ok ? parsed.value : null;
@@ -116,7 +116,7 @@ export class CborReader {
     return this.has(key) ? this.uint(key, max) : undefined;
   }
 
-  /** The key `v` of a format, of which only this version can be read. */
+  /** Reads the format version (key `v`) and throws unless it equals `known`. */
   version(known: number): void {
     const version = this.uint('v');
     if (version !== known)
@@ -180,7 +180,7 @@ export class CborReader {
     return this.#take(key);
   }
 
-  /** Every key must have been read. Called by `readMap`. */
+  /** Throws if any key has not been read. Called by `readMap`. */
   end(): void {
     for (const key of this.#map.keys()) {
       if (!this.#read.has(key))

@@ -44,7 +44,7 @@ export type CborErrorCode =
 export class CborError extends Error {
   override readonly name = 'CborError';
   readonly code: CborErrorCode;
-  /** Byte offset for errors of encoding, path of keys for errors of content. */
+  /** The byte offset of an encoding error, or the key path of a content error. */
   readonly where: string;
 
   constructor(code: CborErrorCode, where: string, detail: string) {

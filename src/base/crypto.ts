@@ -23,7 +23,7 @@ export interface SignatureVerifier {
   ): boolean;
 }
 
-/** Hash functions of the time-stamp tokens that audited TSAs issue. */
+/** Hash functions accepted in the time-stamp tokens of audited TSAs. */
 export type TokenHash = 'sha256' | 'sha384' | 'sha512';
 
 export const tokenDigest = (name: TokenHash, data: Uint8Array): Uint8Array =>
@@ -50,7 +50,7 @@ export function isTokenSigned(
       type === 'rsa' ? modulusLength >= 2048 : type === 'ec' && tokenCurves.includes(namedCurve);
     if (!isKnown || pssSaltBytes === undefined) return isKnown && verify(name, message, key, signature);
     const pss = { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
-    // OpenSSL takes a signature without its leading zeros, which RFC 8017 §8.1.2 refuses.
+    // OpenSSL accepts a signature without its leading zeros, which RFC 8017 §8.1.2 forbids.
     return (
       type === 'rsa' &&
       signature.length === Math.ceil(modulusLength / 8) &&
@@ -86,8 +86,8 @@ interface ParsedKey {
 }
 
 /**
- * Parsed keys by their DER. Parsing one costs as much as a verification. There is room for the nodes and some thousand devices
- * that are audited in turn; a key takes a few kilobytes.
+ * Cache of parsed keys by their DER, because parsing costs as much as a verification. It fits the nodes and several thousand devices; a key
+ * takes a few kilobytes.
  */
 const keys = new Map<string, ParsedKey>();
 const MAX_KEYS = 4096;

@@ -1,12 +1,12 @@
-/** Tables as CSV (RFC 4180) that people open in spreadsheets: text stays text there. */
+/** Writes CSV (RFC 4180) that is safe to open in a spreadsheet: no text is interpreted as a formula. */
 
 import { safeText } from './safe-text.js';
 
 const figure = /^[+-]?\d+(\.\d+)?$/;
 
 /**
- * A spreadsheet takes what begins like this for a formula and runs it; an apostrophe makes it text. Japanese Excel also accepts the
- * full-width forms, and some programs trim the cell first.
+ * A spreadsheet runs a cell that begins with one of these characters as a formula; an apostrophe makes it text. Japanese Excel also accepts
+ * the full-width forms, and some programs trim the cell first.
  */
 const escaped = (text: string): string =>
   /^\s*[=+\-@＝＋－＠−]/.test(text) && !figure.test(text) ? `'${text}` : text;
@@ -16,6 +16,6 @@ function cell(text: string): string {
   return /[",]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
 }
 
-/** With a byte order mark, without which spreadsheets take Japanese for something else. */
+/** The output starts with a byte order mark, without which spreadsheets garble Japanese text. */
 export const csvOf = (lines: readonly (readonly string[])[]): string =>
   `\ufeff${lines.map((line) => `${line.map(cell).join(',')}\r\n`).join('')}`;

@@ -1,10 +1,10 @@
-/** Both directions of a DER encoding from one description, so that they cannot differ. */
+/** DER codecs: one description yields both the encoder and the decoder, so that they cannot disagree. */
 
 import { concat } from './bytes.js';
 import * as der from './der.js';
 import { DerError, DerReader, Tag } from './der.js';
 
-/** How a value stands in DER: as one element, or several in a row. */
+/** Encodes a value as one DER element or several consecutive ones, and decodes it. */
 export interface DerForm<T> {
   readonly write: (value: T) => Uint8Array;
   /** @throws DerError */
@@ -21,7 +21,7 @@ export const flag: DerForm<boolean> = { write: der.boolean, read: (reader) => re
 /** An integer between 0 and 2^53 − 1. */
 export const count: DerForm<number> = { write: der.integer, read: (reader) => reader.count() };
 
-/** @param as brands the value */
+/** @param as converts the integer to its branded type */
 export const int64 = <T extends bigint | number>(as: (value: bigint) => T): DerForm<T> => ({
   write: der.integer,
   read: (reader) => {
@@ -31,7 +31,7 @@ export const int64 = <T extends bigint | number>(as: (value: bigint) => T): DerF
   },
 });
 
-/** An ENUMERATED: the place in the list. */
+/** An ENUMERATED whose number is the value's index in the list. */
 export const oneOf = <T>(values: readonly T[]): DerForm<T> => ({
   write: (value) => der.enumerated(values.indexOf(value)),
   read: (reader) => reader.oneOf(values),
@@ -48,7 +48,7 @@ export function fields<T>(forms: Forms<T>): DerForm<T> {
   };
 }
 
-/** A SEQUENCE of nothing but this. */
+/** Wraps a codec in a SEQUENCE. */
 export const enclosed = <T>({ write, read }: DerForm<T>): DerForm<T> => ({
   write: (value) => der.sequence(write(value)),
   read: (reader) => {
@@ -59,7 +59,10 @@ export const enclosed = <T>({ write, read }: DerForm<T>): DerForm<T> => ({
   },
 });
 
-/** Of bytes that hold nothing else. @throws DerError */
+/**
+ * Decodes a value that must fill `bytes` exactly.
+ * @throws DerError
+ */
 export function decodeWhole<T>({ read }: DerForm<T>, bytes: Uint8Array): T {
   const reader = new DerReader(bytes);
   const value = read(reader);

@@ -50,12 +50,12 @@ export class DerReader {
   #at = 0;
 
   constructor(bytes: Uint8Array) {
-    // A plain view: the parts of a Buffer would be Buffers, whose `slice` does not copy.
+    // Use a plain Uint8Array view: subarrays of a Buffer are Buffers, whose `slice` does not copy.
     this.#bytes =
       bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  /** A reader of the contents of the one element that `bytes` must be, whole. */
+  /** Returns a reader of the contents of `bytes`, which must be exactly one element with this tag. */
   static whole(bytes: Uint8Array, tag: number): DerReader {
     const reader = new DerReader(bytes);
     const inner = reader.into(tag);
@@ -224,7 +224,7 @@ export function decodeOid(content: Uint8Array): string {
 /** One element: identifier, minimal length, contents. */
 export const encode = (tag: number, content: Uint8Array): Uint8Array => encodeAll(tag, [content]);
 
-/** The same, with contents in several parts. */
+/** Like `encode`, with the contents in several parts. */
 function encodeAll(tag: number, parts: readonly Uint8Array[]): Uint8Array {
   const length = lengthOf(parts);
   let octets = 0;
@@ -255,7 +255,7 @@ export function integer(value: bigint | number, tag: number = Tag.integer): Uint
   return encode(tag, wordOctets.subarray(from));
 }
 
-/** The first octet of two's complement says nothing that the next one does not. */
+/** Whether the first octet of a two's complement integer only repeats the sign of the next one. */
 const isSignOnly = (first: number | undefined, next: number): boolean =>
   (first === 0 && next < 0x80) || (first === 0xff && next >= 0x80);
 

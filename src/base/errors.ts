@@ -1,4 +1,4 @@
-/** An error whose code says to programs what its message says to people. A code never changes its meaning. */
+/** Base class for errors with a machine-readable code. A code never changes its meaning. */
 export abstract class CodedError<Code extends string> extends Error {
   readonly code: Code;
 

@@ -1,19 +1,19 @@
 /**
- * Signatures that have verified need not be verified again. The authority of a node's issuing certificate signed it once, for all
- * audits of years; one checkpoint covers the certificates of many TSAs in one program; and the verifier of a receipt looks at its
- * checkpoint twice, the second time knowing who measured.
+ * Caches successful signature verifications, because the same signatures recur: a node's issuing certificate serves for years of audits,
+ * one checkpoint covers the certificates of many TSAs, and verifying a receipt checks its checkpoint twice (the second time knowing which
+ * node measured).
  */
 
 import { bytesOf, concat, hexOf } from './bytes.js';
 import { sha256, type SignatureVerifier } from './crypto.js';
 
-/** A receipt has about ten. */
+/** Cache capacity. One receipt needs about ten signatures. */
 const MOST = 1_024;
 
 /** Algorithm, key, message, signature. */
 export type SignatureQuestion = Parameters<SignatureVerifier['verify']>;
 
-/** Remembers successes only: what failed is checked each time. */
+/** Caches successes only: a failed verification is repeated each time. */
 export function rememberingVerifier(verifier: SignatureVerifier): SignatureVerifier {
   const known = new Set<string>();
   return {
@@ -28,7 +28,7 @@ export function rememberingVerifier(verifier: SignatureVerifier): SignatureVerif
   };
 }
 
-/** Two different questions never have the same name: it depends on the lengths, so that no byte of one part can be taken for one of the next. */
+/** Returns a collision-free cache key. It includes the lengths, so that no byte can move from one argument to the next. */
 export function nameOfQuestion([algorithm, ...parts]: SignatureQuestion): string {
   const lengths = parts.map(({ length }) => length).join();
   return hexOf(sha256(concat([bytesOf(`${algorithm} ${lengths} `), ...parts])));

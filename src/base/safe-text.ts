@@ -28,12 +28,12 @@ export function safeLines(text: string): string {
     .join('\n');
 }
 
-/** What JSON and YAML may leave unescaped in a string, although a terminal would obey it. */
+/** Characters that JSON and YAML may leave unescaped in a string, although a terminal would interpret them. */
 const UNSAFE_IN_JSON = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
 export const needsEscape = (text: string): boolean => text.search(UNSAFE_IN_JSON) !== -1;
 
-/** For programs nothing may be lost, so these characters are escaped instead. The document must have them between double quotes. */
+/** Escapes these characters, because machine-readable output must be lossless. They must occur only inside double-quoted strings. */
 export const safeJson = (json: string): string =>
   json.replace(UNSAFE_IN_JSON, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
@@ -45,7 +45,7 @@ const escapes: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Control characters have no place on a page, and no name may be shown in another order than it is written. */
+/** Also replaces control characters, and removes the bidirectional overrides that could reorder a name. */
 export const escapeHtml = (text: string): string =>
   text
     .replace(/[\u202a-\u202e]/g, '')

@@ -68,14 +68,14 @@ const UNCOMPRESSED = 4;
 /** 65537 */
 const F4 = Uint8Array.of(1, 0, 1);
 
-/** Of the content of a DER integer: positive, and without a superfluous leading zero. */
+/** Whether the content of a DER integer is positive and has no superfluous leading zero. */
 const isShortest = ([first = 0, second = 0]: Uint8Array): boolean =>
   first < 0x80 && (first > 0 || second >= 0x80);
 
 /**
- * The signature algorithm of a public key. Registered keys are compared as bytes, so only one encoding of a key is accepted:
- * OpenSSL takes three of a point and any number of an RSA key, whose exponent may also grow by multiples of λ(n). A suspended or
- * replaced key would pass for a new one in another encoding.
+ * Returns the signature algorithm of a public key. Registered keys are compared as bytes, so only one encoding of a key is accepted.
+ * OpenSSL accepts three encodings of a point and any number for an RSA key, whose exponent may also grow by multiples of λ(n); a suspended
+ * or replaced key could otherwise pass for a new one.
  * @throws CertificateError, DerError
  */
 export function keyAlgorithm(spki: Uint8Array): SignatureAlgorithm {

@@ -1,4 +1,4 @@
-/** Errors of the clock room. Each says what to do. */
+/** Errors of the clock module. Each message includes a remedy. */
 
 export type ClockErrorCode = 'CLOCK_CONFIG_INVALID' | 'CLOCK_WORKER_FAILED' | 'CLOCK_REFERENCE_UNAVAILABLE';
 
@@ -11,7 +11,7 @@ export class ClockError extends Error {
   }
 }
 
-/** Options with which no clock can run. */
+/** Thrown for options with which the clock cannot run. */
 export class ClockConfigError extends ClockError {
   readonly problem: string;
   readonly remedy: string;

@@ -67,7 +67,7 @@ export function ask(question: Question, outcome: ExchangeOutcome): () => void {
     outcome.onSilence();
   };
   const deadline = setTimeout(silence, question.windowMs);
-  /** Keeps the event loop turning. Each turn polls the socket. */
+  /** Keeps the event loop busy. Each iteration polls the socket. */
   const stayAwake = (): void => {
     if (open && readMono() - m1 < AWAKE_NS) setImmediate(stayAwake);
   };
@@ -82,7 +82,7 @@ export function ask(question: Question, outcome: ExchangeOutcome): () => void {
     outcome.onAnswer({ m1, m4, nonce, bytes: new Uint8Array(bytes), authentication });
     if (!final && seen >= MAX_DATAGRAMS) silence();
   });
-  // Port unreachable, or no route: the same as no response.
+  // An unreachable port or a missing route counts as no response.
   socket.on('error', silence);
   socket.on('connect', () => {
     if (!open) return;

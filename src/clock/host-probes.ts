@@ -50,7 +50,7 @@ export function hostProbes({ vmClock = VMCLOCK_DEVICE, clocksource }: ProbedPath
   };
 }
 
-/** Most machines have no such device. Then the result is always null. */
+/** Most machines have no VMClock device; the returned function then always gives null. */
 function vmClockReader(path: string): () => string | null {
   try {
     const device = openSync(path, 'r');

@@ -1,4 +1,4 @@
-/** The clock's interface for other rooms. It loads sockets and workers, so pure code imports `./core/…` directly. */
+/** The clock's interface for other modules. It loads sockets and workers, so pure code imports `./core/…` directly. */
 
 export { canSteer, checkSources, startClock } from './service.js';
 export type { ClockOptions, ClockService, ClockSourceOptions, NtpSourceOptions } from './service.js';

@@ -18,8 +18,7 @@ const BLOCK = 16;
 const ZERO_BLOCK = new Uint8Array(BLOCK);
 
 /**
- * CBC-MAC: the last block of a CBC encryption that starts from zero. One call of the cipher, since peers' time stamps wait for
- * it.
+ * CBC-MAC: the last block of a CBC encryption with a zero IV. Uses a single cipher call, because any delay widens the peers' measurements.
  */
 function cbcMac(key: Uint8Array, blocks: Uint8Array): Uint8Array {
   const cipher = createCipheriv(key.length === 32 ? 'aes-256-cbc' : 'aes-128-cbc', key, ZERO_BLOCK);
@@ -34,7 +33,7 @@ function double(block: Uint8Array): Uint8Array {
   return result;
 }
 
-/** What the last block is masked with, by key: K1 of RFC 4493. Computed once, since time stamps wait for each tag. */
+/** Subkey K1 of RFC 4493 for each key. It is cached, because each tag is computed between a time stamp and the send. */
 const masks = new WeakMap<Uint8Array, Uint8Array>();
 
 function maskOf(key: Uint8Array): Uint8Array {
@@ -45,7 +44,7 @@ function maskOf(key: Uint8Array): Uint8Array {
   return mask;
 }
 
-/** The 16-octet tag of `message`. The octets of a key never change. */
+/** The 16-octet tag of `message`. The caller must not modify `key` afterwards, because its subkey is cached. */
 export function aesCmac(key: Uint8Array, message: Uint8Array): Uint8Array {
   const length = BLOCK * Math.max(1, Math.ceil(message.length / BLOCK));
   const padded = new Uint8Array(length);

@@ -1,11 +1,9 @@
 /**
- * The file that keeps the clock's memory over a restart. It is replaced atomically: a crash at any point leaves the old or the
- * new version, complete.
+ * The file that persists the clock's memory. It is replaced atomically, so a crash leaves the old or the new version intact.
  *
- * Two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. On another host or clocksource, and on a host that
- * cannot be told from others, the drift is dropped, because it describes an oscillator. Everything that restricts (latches, epoch,
- * high-water mark, back-off, budget) is kept, because dropping it would lift the restriction. A damaged file may have held a latch, so
- * the clock then starts quarantined.
+ * It has two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. The drift describes one oscillator, so it is
+ * dropped on a different or unidentifiable host, or another clocksource. All restrictions (latches, epoch, high-water mark, back-off,
+ * budget) are always kept. A damaged file may have held a latch, so the clock then starts quarantined.
  */
 
 import { createHash } from 'node:crypto';
@@ -23,7 +21,7 @@ const READABLE: readonly unknown[] = [1, 2, VERSION];
 
 /** The oscillator that a memory belongs to. */
 export interface OscillatorIdentity {
-  /** Null if unknown, and then not the same as any other; in the file it is the empty text. */
+  /** The host's id. Null if unknown, which matches no host and is stored as an empty string. */
   readonly host: string | null;
   readonly clocksource: string;
 }
@@ -31,8 +29,8 @@ export interface OscillatorIdentity {
 const MACHINE_ID = '/etc/machine-id';
 
 /**
- * Images come with a file that is empty or says `uninitialized` (machine-id(5)), or with none: that is the same on all their hosts. So is
- * the name of a container, which therefore cannot stand in.
+ * Returns the machine id, or null if there is none. System images ship without the file, or with it empty or `uninitialized`
+ * (machine-id(5)), which is the same on all their hosts. So is a container's name, which is therefore no substitute.
  */
 export function readMachineId(path = MACHINE_ID): string | null {
   try {
@@ -59,7 +57,10 @@ export interface LoadedMemory {
 
 const digest = (body: string): string => createHash('sha256').update(body).digest('hex');
 
-/** The epoch counter is lost: it continues from the minutes since 1970, which no earlier run can have reached by counting. */
+/**
+ * The quarantined memory that replaces a damaged one. Its epoch continues from the minutes since 1970, which no earlier run can have
+ * reached by counting.
+ */
 function damaged(problem: string, wallNs: bigint): LoadedMemory {
   return { memory: { ...freshMemory, quarantined: true, epoch: Number(wallNs / 60_000_000_000n) }, problem };
 }
@@ -101,13 +102,13 @@ export function interpretMemory(text: string, identity: OscillatorIdentity, wall
     );
   }
   const doubt = doubtAbout(parsed.identity, identity);
-  // Without a drift nothing is lost, and a host that stays unknown need not say so at each start.
+  // Without a stored drift nothing is lost, so an unidentifiable host is not reported at each start.
   if (doubt === null || (identity.host === null && parsed.memory.driftPpb === null))
     return { memory: parsed.memory, problem: null };
   return { memory: { ...parsed.memory, driftPpb: null }, problem: `${doubt}; its drift was dropped` };
 }
 
-/** Why a memory may be of another oscillator than the present one; null if it is of this one. */
+/** Explains why a memory may belong to another oscillator; null if it belongs to this one. */
 function doubtAbout(stored: OscillatorIdentity, present: OscillatorIdentity): string | null {
   if (present.host === null)
     return `the clock memory may be of another host, since ${MACHINE_ID} names none (in a container, mount that of the host)`;
@@ -149,14 +150,14 @@ export function memoryText(memory: ClockMemory, identity: OscillatorIdentity): s
   return `${body}\n${digest(body)}\n`;
 }
 
-/** That of a first start, for a node that begins with a log. One that is there stays. */
+/** Writes a fresh memory for a node that starts with an existing log. An existing file is kept. */
 export async function beginMemory(path: string): Promise<void> {
   if (existsSync(path)) return;
   await makeDirectory(dirname(path));
   await writeFileAtomically(path, bytesOf(memoryText(freshMemory, readOscillatorIdentity())));
 }
 
-/** Writes one memory at a time. Of those that wait meanwhile, only the newest is written. */
+/** Writes the memory file, one write at a time. If several versions are queued meanwhile, only the newest is written. */
 export class MemoryWriter {
   readonly #path: string;
   #identity: OscillatorIdentity;

@@ -34,7 +34,7 @@ function difference(read: () => bigint, grainNs: bigint): Range {
   return { lo: value - after, hi: value + grainNs - before };
 }
 
-/** Compares a clock with the monotonic one and finds by how much it has jumped at least. */
+/** Compares a clock with the monotonic clock, and finds a lower limit for how far it has jumped. */
 class JumpProbe {
   #known: Range;
   readonly #read: () => bigint;
@@ -92,7 +92,7 @@ export function wallMinusMonoSharply(): Range {
   return known;
 }
 
-/** The middle of that range. */
+/** The midpoint of the range that `measureWallOffsetRange` returns. */
 export function readWallSharply(): bigint {
   const { lo, hi } = wallMinusMonoSharply();
   return (lo + hi) / 2n;

@@ -16,11 +16,11 @@ import { decodeMap, orNull } from '../base/cbor-reader.js';
 
 /** The two keys of a pair of nodes, one per direction, from the point of view of one of them. AES-128. */
 export interface PeerKey {
-  /** The same on both sides. */
+  /** Key id, the same on both nodes. */
   readonly id: number;
   readonly outgoing: Uint8Array;
   readonly incoming: Uint8Array;
-  /** The peer is known to hold it too. */
+  /** The peer is known to hold this key too. */
   readonly shared: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface PeerKeyOptions {
   readonly send: (to: string, offer: Uint8Array) => void;
   /** The keys of a pair have changed; newest first. */
   readonly onKeys: (peer: string, keys: readonly PeerKey[]) => void;
-  /** Milliseconds; default one hour. */
+  /** Interval of key rotation in milliseconds; default one hour. */
   readonly rotateEveryMs?: number;
 }
 
@@ -51,7 +51,7 @@ interface Pair {
   readonly peer: string;
   /** The peer's public key. */
   theirs: Uint8Array | null;
-  /** From the peer's newest offer: the public key of ours that it holds. */
+  /** Fingerprint of our public key as the peer holds it, from its newest offer. */
   theyHave: Uint8Array;
   keys: readonly PeerKey[];
   offeredAt: number;
@@ -124,7 +124,7 @@ export class PeerKeyAgreement {
     pair.theyHave = offer.have;
     pair.theirs = offer.key;
     this.#derive(pair);
-    // The peer lacks our key, or cannot know yet that we hold its key: reply at once. `lately` ends the exchange of replies.
+    // Reply at once if the peer lacks our key or cannot know yet that we hold its key. `offeredRecently` prevents endless replies.
     const lately = performance.now() - pair.offeredAt < ANSWER_MS;
     if (!known || !equalBytes(offer.have, nameOf(this.#public)) || !lately) this.#offer(pair);
   }

@@ -41,14 +41,14 @@ const MAX_PPB = 2 ** 31 - 1;
 
 export interface PeerSocketOptions {
   readonly host: string;
-  /** UDP. */
+  /** UDP port. */
   readonly port: number;
-  /** Where the peers are; host names are looked up. UDP. */
+  /** The peers' UDP addresses. Host names are resolved. */
   readonly peers: readonly { readonly name: string; readonly host: string; readonly port: number }[];
-  /** This node's clock. */
+  /** Reads this node's clock. */
   readonly stampAt: (mono: MonoNs) => PeerStamp;
   readonly standing: () => Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
-  /** A peer was answered. */
+  /** Called after a peer's request has been answered. */
   readonly onAsked: (peer: string) => void;
   readonly onAnswer: (peer: string, round: number, exchange: PeerExchange) => void;
   /** The socket could not be bound or was lost, or nothing can be sent to a peer. Retries go on by themselves. */
@@ -60,7 +60,7 @@ class KeyUse {
   readonly key: PeerKey;
   #sent = 0n;
   #newest = 0n;
-  /** Bit n: number newest − n was seen. */
+  /** Replay bitmap: bit n is set if number `#newest` − n was seen. */
   #seen = 0n;
 
   constructor(key: PeerKey) {
@@ -91,7 +91,7 @@ class KeyUse {
 interface Followed {
   readonly host: string;
   readonly port: number;
-  /** In the form that the socket sends to; null until the name has been resolved. */
+  /** The address in the form that the socket sends to; null until the name has been resolved. */
   address: string | null;
   /** Why the name could not be resolved so far. */
   unresolved: Error | null;
@@ -106,7 +106,7 @@ interface Question {
   readonly m1: MonoNs;
 }
 
-/** Node's own lookup lets even a datagram to an address wait, after its time stamp was taken. */
+/** Resolves IP addresses synchronously. Node's default lookup would delay the datagram after its time stamp was taken. */
 const lookupOfNames: NonNullable<SocketOptions['lookup']> = (host, options, done) => {
   if (isIP(host) === 0) lookupName(host, options, done);
   else done(null, host, isIP(host));
@@ -118,7 +118,7 @@ export class PeerSocket {
   readonly #questions = new Map<bigint, Question>();
   #socket: Socket | null = null;
   #rebind: NodeJS.Timeout | null = null;
-  /** A failure to bind was reported and still lasts. */
+  /** True while a reported failure to bind lasts. */
   #failed = false;
   /** By peer: its address, and when its name is looked up again. */
   readonly #followed = new Map<string, Followed>();
@@ -150,7 +150,7 @@ export class PeerSocket {
     this.#keys.delete(name);
   }
 
-  /** Newest first. Requests use the first one that the peer is known to hold; responses are accepted under any of them. */
+  /** Sets a peer's keys, newest first. Requests use the first that the peer is known to hold; responses are accepted under any. */
   setKeys(peer: string, keys: readonly PeerKey[]): void {
     const before = this.#keys.get(peer) ?? [];
     this.#keys.set(
@@ -219,7 +219,7 @@ export class PeerSocket {
     const { host, port } = this.#options;
     const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', lookup: lookupOfNames });
     socket.on('error', (error) => {
-      // Closed by `close` already.
+      // `close` has already closed this socket.
       if (this.#socket !== socket) return;
       socket.close();
       this.#socket = null;
@@ -234,7 +234,7 @@ export class PeerSocket {
   }
 
   #received(arrived: MonoNs, bytes: Uint8Array, from: RemoteInfo): void {
-    // A captured datagram, sent again from port 0: nobody can be answered there, and Node throws at the attempt.
+    // Ignore a datagram replayed from port 0: Node throws when asked to reply to that port.
     if (from.port === 0) return;
     const packet = decodePeerPacket(bytes);
     if (packet === null) return;

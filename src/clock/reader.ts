@@ -33,7 +33,7 @@ export class ClockReader {
 
   /** The time now with its bound. Never blocks, never throws; check `state` before use. */
   reading(): ClockReading {
-    // The state first, then the clock: if this thread is preempted in between, the bound only grows to the later instant.
+    // Read the state before the clock: if this thread is preempted in between, the bound only grows to the later instant.
     const published = this.#state.read();
     const heartbeat = this.#state.heartbeat();
     if (published.epoch !== this.#floorEpoch) {
@@ -50,7 +50,7 @@ export class ClockReader {
     return this.#state.read();
   }
 
-  /** Last sign of life of the clock's worker. */
+  /** The last heartbeat of the clock's worker. */
   heartbeat(): MonoNs {
     return this.#state.heartbeat();
   }

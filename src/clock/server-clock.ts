@@ -1,4 +1,4 @@
-/** One look at the clock of a server by NTP. It is only compared: nothing of it enters the estimate, so it needs no thread of its own. */
+/** Measures a server's clock once by NTP. The result is only compared and never enters the estimate, so it needs no thread of its own. */
 
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
@@ -14,16 +14,16 @@ interface Bounds {
   readonly latest: bigint;
 }
 
-/** That clock − ours lies in [low, high]. Unit: ns. */
+/** The server's clock − ours lies in [low, high]. Unit: ns. */
 export interface ServerDifference {
   readonly low: bigint;
   readonly high: bigint;
 }
 
 /**
- * A server that says that it is not synchronised still tells its time, and that is what is asked.
- * @param now our clock; null while it does not know the time
- * @returns null without an answer; never rejects
+ * Measures the server's offset, even if the server reports itself as unsynchronised.
+ * @param now reads our clock; returns null while it does not know the time
+ * @returns null without a response; never rejects
  */
 export async function askServerClock(
   { host, port }: { readonly host: string; readonly port: number },

@@ -1,8 +1,8 @@
 /**
- * The clock as the rest of the node uses it: started once, readable at any time, with events for everything that changes.
+ * The clock as the rest of the node uses it: started once, readable at any time, with events for every change.
  *
- * `reading()` never waits for the worker. It takes the last published state and extends the bound to the instant of the call,
- * so a stalled or dead worker makes readings wider and lowers their state, but never makes them wrong.
+ * `reading()` never waits for the worker. It takes the last published state and extends the bound to the instant of the call, so a stalled
+ * or dead worker makes readings wider and lowers their state, but never makes them wrong.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -44,7 +44,8 @@ interface NamedSource {
   /** Unique name, for records. */
   readonly name: string;
   /**
-   * Who runs it: monitors of three operators are needed to confirm an anomaly of the reference. Default: the source's own name.
+   * The organisation that runs the source. Monitors of three operators are needed to confirm an anomaly of the reference. Default: the
+   * source's name.
    */
   readonly operator?: string;
 }
@@ -55,7 +56,7 @@ export interface NtpSourceOptions extends NamedSource {
   readonly host: string | readonly string[];
   /** UDP port, 1 … 65535. */
   readonly port: number;
-  /** References steer; monitors only watch the references. */
+  /** References steer the clock; monitors only check the references. */
   readonly role: SourceRole;
   /** AES-CMAC key; without one answers are not authenticated. */
   readonly key?: NtpKey;
@@ -105,7 +106,7 @@ export interface ClockOptions {
   readonly rho?: { readonly floorPpb: bigint };
   /** File that keeps drift, high-water mark, budget, epoch and latches. Without it every start is a first start. */
   readonly memoryPath?: string;
-  /** The file must exist then: a clock that finds it missing is quarantined. Default: false. */
+  /** If true, the memory file must exist, and the clock is quarantined if it is missing. Default: false. */
   readonly hasRunBefore?: boolean;
   /** UDP addresses at which this node and its peers compare clocks. Left out for a single clock. */
   readonly peering?: WorkerPeers;
@@ -113,7 +114,7 @@ export interface ClockOptions {
   readonly vmClockPath?: string;
   /** File with the name of the kernel's clocksource. Default: that of Linux. */
   readonly clocksourcePath?: string;
-  /** What is known of leap seconds at the start. Default: the built-in table and no entries. */
+  /** The leap-second list and operators' entries at the start. Default: the built-in table and no entries. */
   readonly leap?: LeapKnowledge;
 }
 
@@ -145,7 +146,7 @@ export interface ClockService {
   onPeerRound(listener: () => void): () => void;
   /** Stops the worker and writes the memory. The bound of later readings goes on growing. */
   stop(): Promise<void>;
-  /** The table that UTC labels are made with: the approved list, and what operators entered beyond its end. */
+  /** The table that converts between TAI and UTC: the approved list, plus operators' entries beyond its end. */
   readonly leapTable: LeapTable;
   /** Replaces what is known of leap seconds; takes effect at once. */
   setLeap(leap: LeapKnowledge): void;
@@ -195,7 +196,7 @@ function checkSource(source: ClockSourceOptions): void {
 }
 
 /**
- * What a configuration can say and no clock can do; its reader has checked the single values.
+ * Checks the sources for combinations that cannot work. The configuration reader has already checked each single value.
  * @throws ClockConfigError for sources with which `startClock` would refuse to start
  */
 export function checkSources(sources: readonly ClockSourceOptions[]): void {
@@ -214,7 +215,7 @@ export const canSteer = (source: ClockSourceOptions): boolean =>
 function profileOf({ profile: name, rho }: ClockOptions): ClockProfile {
   const profile = profiles[name];
   if (rho === undefined) return profile;
-  // An unknown oscillator is not better than a known one.
+  // The rate error assumed for an unmeasured oscillator must not be below the floor for a measured one.
   const rhoColdPpb = rho.floorPpb > profile.rhoColdPpb ? rho.floorPpb : profile.rhoColdPpb;
   return { ...profile, rhoFloorPpb: rho.floorPpb, rhoColdPpb };
 }
@@ -230,7 +231,7 @@ function workerSource(source: ClockSourceOptions, profile: ClockProfile): Worker
   if ('chronyd' in source) {
     const { address, port, references } = source.chronyd;
     const transport = { kind: 'chronyd', address, port } as const;
-    // A monitor until chronyd has reported which source it has selected.
+    // chronyd counts as a monitor until it has reported which source it has selected.
     return { ...common, references, role: 'monitor', profile: hostProfile(profile), transport };
   }
   const { host, port, role, key, refid } = source;
@@ -266,7 +267,7 @@ class RunningClock implements ClockService {
   #leapTable: LeapTable;
   readonly #worker: Worker;
   readonly #transports: ReadonlyMap<string, Transport>;
-  /** How often keys were asked for, by source. */
+  /** Number of NTS key establishments so far, by source. */
   readonly #establishments = new Map<string, number>();
   readonly #reader: ClockReader;
   readonly #writer: MemoryWriter | null;
@@ -276,17 +277,14 @@ class RunningClock implements ClockService {
     number,
     { resolve: (status: ClockStatus) => void; reject: (error: Error) => void }
   >();
-  /** Ends the stall watch, which begins when the worker is ready. */
+  /** Stops the stall monitor, which starts when the worker is ready. */
   #unwatch: () => void = () => undefined;
-  /**
-   * The worker has sent its last message, or has exited. Its thread may live on while a name lookup is pending: minutes, if the
-   * name servers do not answer.
-   */
+  /** Resolves when the worker has sent its last message or exited. Its thread may live on for minutes if a name lookup hangs. */
   readonly #ended: Promise<void>;
   #nextRequest = 1;
   /** Why the worker ended, with its stack. */
   #failure = 'no reason is known';
-  /** Listeners know that the memory cannot be written. */
+  /** Listeners have been notified that the memory cannot be written. */
   #cannotWrite = false;
   #alive = true;
   #stopping = false;
@@ -299,7 +297,7 @@ class RunningClock implements ClockService {
     this.#worker = worker;
     this.#transports = new Map(start.sources.map(({ name, transport }) => [name, transport]));
     this.#writer = writer((failure) => this.#written(failure));
-    // As in the worker: labels are needed before the log has been replayed, so the remembered entries of operators count.
+    // As in the worker, the persisted entries of operators count, because UTC is needed before the log has been replayed.
     this.#leap = withEarlier(start.leap, start.memory.leapEntries);
     this.#leapTable = effectiveTable(this.#leap);
     const { samplesNeeded, addressesNeeded, staleAfterNs } = start.profile;
@@ -443,7 +441,8 @@ class RunningClock implements ClockService {
   }
 
   /**
-   * Reports changes only, since a serving clock writes every second. Without a listener the report waits for the next write.
+   * Reports only changes between failure and success, since a serving clock writes every second. Without a listener the report waits for
+   * the next write.
    */
   #written(failure: Error | null): void {
     if (this.#cannotWrite === (failure !== null) || this.#listeners.size === 0) return;

@@ -8,7 +8,7 @@ import { deserialize, serialize } from 'node:v8';
 import { monoNs, type MonoNs } from '../time/types.js';
 import type { Published } from './core/reading.js';
 
-/** In words of eight bytes. A state takes less than half of this. */
+/** Capacity for the state, in 8-byte words. A state takes less than half of this. */
 const STATE_WORDS = 128;
 const HEADER_BYTES = 8;
 
@@ -33,7 +33,7 @@ export class SharedStateWriter {
     this.#shared = views(buffer);
   }
 
-  /** Most ticks change nothing: then readers need not decode anything. */
+  /** Publishes the state unless it is unchanged, as after most ticks, so that readers need not decode it again. */
   publish(published: Published): void {
     const { generation, words } = this.#shared;
     const bytes = serialize(published);
@@ -46,7 +46,7 @@ export class SharedStateWriter {
     Atomics.add(generation, 0, 1);
   }
 
-  /** Sign of life; not part of the sequence lock. */
+  /** Writes the worker's heartbeat, which is outside the sequence lock. */
   heartbeat(mono: MonoNs): void {
     Atomics.store(this.#shared.heartbeat, 0, mono);
   }

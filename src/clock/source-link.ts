@@ -16,7 +16,7 @@ export interface LinkHost {
   handle(input: WithoutMoment<ClockInput>): void;
   /** Runs `task` after `ms` unless the clock has stopped. */
   later(ms: number, task: () => void): void;
-  /** Has the main thread establish NTS keys with the source's server. */
+  /** Asks the main thread to establish NTS keys with the source's server. */
   establish(source: string): void;
 }
 
@@ -51,9 +51,9 @@ export class AddressBook {
   }
 
   /**
-   * Uses one address of the name, and stays with it: what was agreed with this server may be unknown to the others.
+   * Resolves the name to one address and keeps it, because keys agreed with one server may be unknown to the others.
    *
-   * @param near an address of the same family is preferred
+   * @param near an address of the same family as this one is preferred
    */
   stayWith(name: string, near: string): void {
     this.#generation++;

@@ -12,7 +12,7 @@ const LOOK_MS = 200;
 
 /**
  * @param onStall called once for each stall, with the time since the last heartbeat
- * @returns a function that ends the watch
+ * @returns a function that stops the monitor
  */
 export function watchForStall(heartbeat: () => MonoNs, onStall: (silentForNs: bigint) => void): () => void {
   let stalled = false;

@@ -1,4 +1,4 @@
-/** On Linux each thread has its own priority. The thread that takes time stamps must not wait for the others of its process. */
+/** Raises the priority of the clock's thread, so that time stamps do not wait for other threads. Linux has a priority per thread. */
 
 import { setPriority } from 'node:os';
 

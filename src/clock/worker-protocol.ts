@@ -21,7 +21,7 @@ export interface WorkerSource extends SourceConfig {
   readonly transport: Transport;
 }
 
-/** Where the peers are found, and where they find this node. UDP. */
+/** The UDP addresses of this node and its peers. */
 export interface WorkerPeers {
   readonly listen: { readonly host: string; readonly port: number };
   readonly peers: readonly (WatchedPeer & { readonly host: string; readonly port: number })[];
@@ -44,7 +44,7 @@ export interface WorkerStart {
 export type ToWorker =
   /** Reply to `begun`: the memory has been written, or cannot be. */
   | { readonly kind: 'remembered' }
-  /** For the discipline. It gets its time stamp when it arrives. */
+  /** An input for `Discipline`, time-stamped when it arrives. */
   | { readonly kind: 'input'; readonly input: WithoutMoment<ClockInput> }
   | { readonly kind: 'peerKeys'; readonly peer: string; readonly keys: readonly PeerKey[] }
   /** The clocks to compare with from now on. */
@@ -60,9 +60,9 @@ export interface ClockStatus extends DisciplineStatus {
 }
 
 export type FromWorker =
-  /** The first message. No server is asked and no time is served before this memory is on disk. */
+  /** The first message. The worker polls no server and serves no time until this memory is on disk. */
   | { readonly kind: 'begun'; readonly memory: ClockMemory }
-  /** Comes before any event. */
+  /** Sent before any event. */
   | { readonly kind: 'ready' }
   | { readonly kind: 'event'; readonly event: ClockEvent }
   | { readonly kind: 'memory'; readonly memory: ClockMemory }

@@ -83,7 +83,7 @@ class ClockWorker {
   }
 
   #run(): void {
-    // Waiting for the disk was no pause of this thread.
+    // The wait for the disk must not count as a pause of this thread.
     this.#tickedMono = readMono();
     this.#shared.publish(this.#discipline.published());
     this.#shared.heartbeat(this.#tickedMono);
@@ -187,8 +187,7 @@ class ClockWorker {
     const late = mono - this.#tickedMono;
     this.#tickedMono = mono;
     this.#nextTick = null;
-    // The probes come first: what has happened since the last tick must be published before the heartbeat vouches for the
-    // state.
+    // Probe first: any disruption since the last tick must be published before the heartbeat marks the state as current.
     this.#probe(mono, late > PAUSED_NS);
     if (late > PAUSED_NS) this.#handle({ kind: 'paused', forNs: late });
     this.#handle({ kind: 'tick' });
@@ -212,7 +211,7 @@ class ClockWorker {
   #probe(mono: bigint, now: boolean): void {
     const disrupted = this.#probes.machineDisrupted();
     if (disrupted !== null) this.#handle({ kind: 'machineDisrupted', detail: disrupted });
-    // At every tick: until a suspend is noticed, the served time is behind by its length.
+    // Checked at every tick, because the served time lags by the length of a suspend until it is noticed.
     const slept = this.#probes.slept();
     if (slept > 0n) this.#handle({ kind: 'suspended', forNs: slept });
     if (!now && slept === 0n && mono - this.#probedMono < PROBE_EVERY_NS) return;
@@ -230,7 +229,7 @@ class ClockWorker {
   }
 
   #later(ms: number, task: () => void): void {
-    // A name lookup may end after the stop. A new timer would then keep this thread alive, and the process from ending.
+    // A name lookup may finish after the stop. A new timer would then keep this thread, and so the process, alive.
     if (this.#stopped) return;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);

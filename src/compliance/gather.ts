@@ -1,14 +1,14 @@
-/** Makes the table: answers what its checks ask of the log, until they ask nothing new. */
+/** Builds the compliance table by answering the checks' log queries and evaluating again, until no new query arises. */
 
 import type { ClusterFacts } from './core/cluster-facts.js';
 import { Past, type Leaf, type Question } from './core/past.js';
 import type { Scheme } from './core/scheme.js';
 import { tableOf, type Table } from './core/table.js';
 
-/** The newest records that a question means, ascending. Every call must answer from a log of the same size. */
+/** Returns the records that match a query, in ascending order. All calls must read a log of the same size. */
 export type FindRecords = (question: Question) => Promise<readonly Leaf[]>;
 
-/** A node allows one person 32 calls at a time. */
+/** Concurrent queries. A node allows each person 32 concurrent calls. */
 const AT_ONCE = 8;
 
 export const gatherTable = (scheme: Scheme, facts: ClusterFacts, find: FindRecords): Promise<Table> =>

@@ -1,4 +1,4 @@
-/** The files of the pages. They are read once, so that no path of a request ever reaches the file system. */
+/** The console's static files. They are read once at start-up, so that no request path ever reaches the file system. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -15,7 +15,7 @@ const types = new Map([
   ['.svg', 'image/svg+xml'],
 ]);
 
-/** By their paths in the address. */
+/** Reads all assets, keyed by URL path. */
 export function readAssets(): ReadonlyMap<string, Asset> {
   const assets = new Map<string, Asset>();
   for (const folder of ['browser', 'view'])

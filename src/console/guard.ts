@@ -1,10 +1,10 @@
-/** Whom the console answers. Loopback is open to every user of the machine, and to every page in every browser on it. */
+/** Origin and token checks for the console's server. Any local user, and any page in a local browser, can reach loopback. */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { TOKEN_HEADER } from './view/api.js';
 
-/** On every answer. Scripts, styles and questions of the console's own origin; no frames, no forms, no text that becomes markup. */
+/** Sent with every response. Allows only same-origin scripts, styles and requests; no frames, forms or HTML built from text. */
 export const securityHeaders = {
   'content-security-policy': [
     "default-src 'none'",
@@ -26,13 +26,13 @@ export const securityHeaders = {
 } as const;
 
 /**
- * Exactly, so that no name that somebody points at loopback makes their page one of ours.
+ * Requires an exact match, which defeats DNS rebinding.
  * @param host 127.0.0.1:port
  */
 export const isForUs = (headers: IncomingHttpHeaders, host: string): boolean =>
   headers.host === host && (headers.origin === undefined || headers.origin === `http://${host}`);
 
-/** For everything but the program's own files. Browsers name the origin of every POST. */
+/** Checks origin and token, for every request except static assets. Browsers send an Origin header with every POST. */
 export function isOurPage(headers: IncomingHttpHeaders, host: string, token: string): boolean {
   const digest = (text: unknown): Buffer => createHash('sha256').update(String(text)).digest();
   return headers.origin === `http://${host}` && timingSafeEqual(digest(headers[TOKEN_HEADER]), digest(token));

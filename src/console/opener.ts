@@ -1,4 +1,4 @@
-/** Opens the console in a browser. Every user of the machine can read a command line, so the address travels in a file. */
+/** Opens the console in a browser. The URL is passed in a file, because any local user can read a command line. */
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -16,9 +16,9 @@ function browserOf(environment: Environment): string | null {
 }
 
 /**
- * @param address of the console: nothing in it needs escaping
- * @param onFailure is told why no browser was started
- * @returns what removes the file; it may be called more than once
+ * @param address the console's URL, which needs no escaping
+ * @param onFailure receives the reason if no browser could be started
+ * @returns an idempotent function that removes the file
  */
 export function openInBrowser(
   address: string,
@@ -35,7 +35,7 @@ export function openInBrowser(
     onFailure((error as Error).message);
     return () => undefined;
   }
-  // In a group of its own: Ctrl-C is for the console, not for the person's other tabs.
+  // The browser gets its own process group, so that Ctrl-C ends the console but not the user's other tabs.
   spawn(browser, [file], { stdio: 'ignore', detached: true })
     .on('error', ({ message }) => onFailure(message))
     .unref();

@@ -10,9 +10,12 @@ import { clocksPage } from './routes/clocks.js';
 import { overviewPage } from './routes/overview.js';
 import { tsasPage } from './routes/tsas.js';
 
-/** @param genesisFile from which proofs are verified; without one, from the genesis of a node @throws CliError */
+/**
+ * @param genesisFile the root of trust for proofs; if undefined, a node's genesis is used
+ * @throws CliError
+ */
 export function consolePages(genesisFile: string | undefined): readonly ConsolePage[] {
-  // A wrong file is told now, and not as a proof that fails.
+  // Report a wrong file now, instead of later as a failed proof.
   if (genesisFile !== undefined) readGenesisFile(genesisFile);
   const genesis = genesisFile === undefined ? null : readFileOf('--genesis', genesisFile, fileKinds.genesis);
   return [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis), logPage(genesis)];

@@ -1,4 +1,4 @@
-/** That a record is in the log. This runs in the browser, as ./view/log/verifier.js, so that a page takes nobody's word for it. */
+/** Verifies a record's inclusion proof. It runs in the browser, as ./view/log/verifier.js, so the page need not trust the server. */
 
 import { fromBase64 } from '../base/base64.js';
 import { hexOf } from '../base/bytes.js';
@@ -10,7 +10,7 @@ import type { Proof, ProofVerdict } from './view/log/api.js';
 
 const binary = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array(0);
 
-/** @param bytes of the record, in Base64 */
+/** @param bytes the record, in Base64 */
 export function verifyRecord(leaf: number, bytes: string, proof: Proof): ProofVerdict {
   try {
     const { genesis, hash } = verifyGenesis(binary(proof.genesis), nodeVerifier);

@@ -1,4 +1,4 @@
-/** The server's side of a page: what it answers, serves and orders. */
+/** Types and helpers for the server side of a page: handlers that return JSON, serve files or propose orders. */
 
 import type { Order } from '../authority/orders/index.js';
 import type { Connected } from '../operator/connection.js';
@@ -6,10 +6,10 @@ import type { Details } from '../operator/ordering.js';
 import type { Role } from '../verify/identity.js';
 import type { EncodedFile, Flat, Ordered, PageEntry, Route } from './view/api.js';
 
-/** The cluster, as the person reaches it. The console has no other way in. */
+/** The user's own connection and credentials, which are the console's only access to the cluster. */
 export type Reach = Connected;
 
-/** Why a question is not answered, in one sentence with the remedy. */
+/** A refused request. The message is one sentence and includes the remedy. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
   readonly code: string;
@@ -20,7 +20,7 @@ export class Refusal extends Error {
   }
 }
 
-/** What a browser sent. Each method throws a Refusal if the field is not of its type. */
+/** The fields of a request from the browser. Each method throws a Refusal if the field has the wrong type. */
 export class Given<Asked extends Flat> {
   readonly #fields: ReadonlyMap<string, unknown>;
 
@@ -50,13 +50,13 @@ export class Given<Asked extends Flat> {
 export interface Proposal {
   readonly order: Order;
   readonly details?: Details;
-  /** Shown in the terminal beside what is signed: the name behind an id, a consequence. */
+  /** Context shown in the terminal beside the signed statement, such as the name behind an id or a consequence. */
   readonly notes?: readonly (readonly [name: string, value: string])[];
 }
 
 export interface Handler {
   readonly name: string;
-  /** @param propose the only way to a signature */
+  /** @param propose the only way for a handler to get an order signed */
   readonly handle: (
     fields: object,
     reach: Reach,
@@ -65,7 +65,7 @@ export interface Handler {
 }
 
 export interface ConsolePage extends PageEntry {
-  /** Only for what is of no use to a role: rights are the cluster's to check. */
+  /** Hides the page from roles that have no use for it. This is not access control, which the cluster enforces. */
   readonly isFor?: (role: Role) => boolean;
   readonly routes: readonly Handler[];
 }

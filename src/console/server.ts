@@ -1,4 +1,4 @@
-/** The console's server: pages on loopback, answered with one person's connection to the cluster. */
+/** The console's HTTP server. It listens on loopback and answers requests through one user's connection to the cluster. */
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,7 +16,7 @@ import { RpcError } from '../wire/rpc-error.js';
 const unreachable = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'NOT_LEADER', 'NO_QUORUM', 'SHUTTING_DOWN'];
 const denials: readonly number[] = [statusCodes.PERMISSION_DENIED, statusCodes.UNAUTHENTICATED];
 
-/** What a page is told of an error. */
+/** Converts an error into the Failure that is sent to the browser. */
 function failureOf(error: unknown): Failure {
   if (!(error instanceof Error)) return { kind: 'failed', code: 'INTERNAL', message: String(error) };
   const code = 'code' in error && typeof error.code === 'string' ? error.code : 'INTERNAL';
@@ -30,7 +30,6 @@ function kindOf(error: Error, code: string): FailureKind {
   return isDenied ? 'denied' : 'failed';
 }
 
-/** Of a question. Unit: bytes. */
 const MOST_ASKED = 64 * 1024;
 
 export interface ConsoleOptions {
@@ -38,20 +37,20 @@ export interface ConsoleOptions {
   readonly terminal: Terminal;
   /** In the order of the navigation. */
   readonly pages: readonly ConsolePage[];
-  /** 0: any that is free. */
+  /** 0 chooses any free port. */
   readonly port: number;
 }
 
 export interface RunningConsole {
-  /** With the token in its fragment, which a browser sends to nobody. Whoever has it reads what the person may read. */
+  /** The URL, with the token in its fragment, which browsers do not transmit. It grants all of the user's read access. */
   readonly address: string;
-  /** Resolves when a page has shown the token for the first time. */
+  /** Resolves when a page first presents the token. */
   readonly visited: Promise<void>;
-  /** Ends every connection, and withdraws a question in the terminal. The connection to the cluster is the caller's. */
+  /** Closes all browser connections and withdraws any terminal prompt. The caller closes the cluster connection. */
   close(): Promise<void>;
 }
 
-/** @throws Refusal if the port cannot be had */
+/** @throws Refusal if the port cannot be bound */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const assets = readAssets();
   const server = createServer({ requestTimeout: 30_000, headersTimeout: 10_000 });
@@ -61,7 +60,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       `the console cannot listen on port ${options.port} (${failureOf(error).code}); choose another one`,
     );
   });
-  // As a browser writes it: without the port, if that is 80.
+  // The host as a browser writes it, which omits port 80.
   const { host } = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const token = randomBytes(32).toString('base64url');
   const handlers = handlersOf(options);
@@ -80,7 +79,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   };
 }
 
-/** By their paths. */
+/** The request handlers, keyed by URL path. */
 function handlersOf({ pages, reach }: ConsoleOptions): ReadonlyMap<string, Handler> {
   const { role, name, clusterId } = reach.credentials.identity;
   const shown = pages.filter(({ isFor }) => isFor?.(role) ?? true);
@@ -134,7 +133,7 @@ async function replyTo(
     );
     return [200, json({ answer: answer ?? null })];
   } catch (error) {
-    // The console has answered, even if the cluster has not.
+    // The status is 200, because the console itself worked even if the cluster call failed.
     return [200, json({ failure: failureOf(error) })];
   }
 }
@@ -156,7 +155,7 @@ async function fieldsOf(request: IncomingMessage): Promise<object> {
     const fields: unknown = JSON.parse(text);
     if (typeof fields === 'object' && fields !== null) return fields;
   } catch {
-    // Told below.
+    // Reported as malformed below.
   }
   throw malformed;
 }

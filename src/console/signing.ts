@@ -1,4 +1,4 @@
-/** From a proposal of the browser to a signed order. Whoever holds the browser can propose; only the terminal can make the key sign. */
+/** Turns the browser's proposal into a signed order. The browser can only propose; signing needs confirmation in the terminal. */
 
 import { mayOrder, versionFor } from '../authority/orders/index.js';
 import { statementFor, submitSigned } from '../operator/ordering.js';
@@ -6,7 +6,7 @@ import { Refusal, type Proposal, type Reach } from './route.js';
 import type { Ordered } from './view/api.js';
 
 export interface Question extends Proposal {
-  /** Whose key is to sign. */
+  /** The person whose key will sign. */
   readonly person: string;
   /** The very bytes that are signed. */
   readonly statement: Uint8Array;
@@ -14,8 +14,8 @@ export interface Question extends Proposal {
 
 export interface Terminal {
   /**
-   * Resolves if the person agrees.
-   * @param withdrawn the browser no longer waits
+   * Resolves if the user agrees.
+   * @param withdrawn aborted when the browser stops waiting
    * @throws Refusal
    */
   confirm(question: Question, withdrawn: AbortSignal): Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * What all drills share. The entry of the register is opened first, so that a drill that fails, or whose command is killed, is on record as
- * well. The protocol becomes its document; only a drill that passed reaches the stage `held`, and is closed.
+ * Runs a drill and records it. The register entry is opened first, so that a drill that fails or is killed is on record too. The drill's
+ * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
 import type { Order } from '../authority/orders/index.js';
@@ -23,17 +23,21 @@ import { CliError, exitCodes, usageError } from '../operator/errors.js';
 import { sendAll, textsDocument } from '../operator/register/entry-documents.js';
 import { requireVersion } from '../operator/answers.js';
 
-/** What a drill is held with. */
+/** The connection and helpers that a running drill uses. */
 export interface Holding extends Connected {
-  /** A line of the protocol. */
+  /** Adds a line to the protocol, and prints it. */
   readonly note: (line: string) => void;
-  /** What the person has to do now. */
+  /** Tells the person what to do now. */
   readonly ask: (line: string) => void;
-  /** Signed by the person. If it waits for approvals, the protocol and the exit code say so. */
+  /** Signs and submits an order. If it waits for approvals, the protocol and the exit code say so. */
   readonly order: (order: Order) => Promise<Committed>;
-  /** From now on Ctrl-C only ends the waiting, so that what the drill has done can be undone. */
+  /** After this call, Ctrl-C only aborts the waiting, so that the drill can undo what it has done. */
   readonly interruption: () => AbortSignal;
-  /** Asks until there is an answer other than null. @param what to follow "waited in vain for" @throws CliError */
+  /**
+   * Polls until the result is not null.
+   * @param what completes the message "waited … in vain for"
+   * @throws CliError
+   */
   readonly until: <T>(what: string, withinMs: number, look: () => Promise<T | null>) => Promise<T>;
 }
 
@@ -41,24 +45,24 @@ export interface Drill {
   readonly kind: EntryKind;
   readonly title: string;
   readonly sites: readonly string[];
-  /** It has passed if this resolves. */
+  /** Runs the drill, which has passed if the promise resolves. */
   readonly hold: (holding: Holding) => Promise<void>;
 }
 
 export const drillFailed = (why: string): CliError => new CliError(exitCodes.failed, 'DRILL_FAILED', why);
 
-/** Says how long it is since now: "4.2 s". */
+/** Returns a function that formats the time elapsed since this call, such as "4.2 s". */
 export function stopwatch(): () => string {
   const begun = performance.now();
   return () => `${((performance.now() - begun) / 1000).toFixed(1)} s`;
 }
 
-/** Only this command sets `since` of a drill: by that, the table of the criteria tells a drill that was run from one that was declared. */
+/** Only this command sets a drill's `since`, by which the compliance table tells a drill that was run from one that was only declared. */
 const runMark = () => ({ since: taiFromDate(Date.now()) });
 
 type Make = (bytes: Uint8Array) => Document;
 
-/** Null: the order waits for approvals. */
+/** Opens the drill's entry; null if the order waits for approvals. */
 export async function opened(
   holding: Holding,
   { kind, title, sites }: Drill,
@@ -88,7 +92,7 @@ export async function attach(
   protocol: readonly string[],
   make: Make,
 ): Promise<Committed> {
-  // Somebody may have changed it meanwhile.
+  // Fetch the entry again, because it may have changed during the drill.
   const entry = await withTexts(holding, await entryNumbered(holding, number));
   const { kind, changed: after, title, people, note } = entry;
   const file = make(bytesOf(`${protocol.join('\n')}\n`));
@@ -100,7 +104,7 @@ export async function attach(
   return holding.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
 }
 
-/** @returns whether the entry is closed, which it is not while an order waits for approvals */
+/** @returns whether the entry is closed; false while an order waits for approvals */
 export async function finish(
   holding: Holding,
   { number: entry, kind }: KnownEntry,

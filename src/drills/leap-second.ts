@@ -1,6 +1,6 @@
 /**
- * The drill of a leap second. None can be made for a cluster in service, so a laboratory of this program goes through one, on this
- * machine's loopback and in a directory that is removed afterwards. The operator's cluster gets the entry, and nothing else.
+ * The leap-second drill. A cluster in service cannot be given a leap second, so this program runs a laboratory through one, on loopback and
+ * in a temporary directory. The operator's cluster gets only the register entry.
  */
 
 import { DirectoryAuditor } from '../auditor/offline/auditor.js';

@@ -1,4 +1,4 @@
-/** The drill of a restore: all that `taad restore` does, into a directory that is removed afterwards. No node is ever started on it. */
+/** The restore drill: does all that `taad restore` does, into a temporary directory on which no node is ever started. */
 
 import { join, resolve } from 'node:path';
 import { DirectoryAuditor } from '../auditor/offline/auditor.js';
@@ -25,7 +25,7 @@ export interface RestoreDrill {
   readonly from: string;
   /** Directories with `log.key`. */
   readonly keys: readonly string[];
-  /** One for all of them, or one for each. */
+  /** One file for all key directories, or one for each. */
   readonly passphraseFiles: readonly string[];
 }
 
@@ -73,7 +73,7 @@ async function requireSoundKeyFiles({ note }: Holding, { path }: Backup): Promis
     note(`${directory} has no checksums: a damaged key there cannot be told from a wrong passphrase`);
 }
 
-/** What they sign is no recovery, and allows nothing. */
+/** Has the log keys sign a test message, which is not a recovery and authorises nothing. */
 function tryKeys({ note }: Holding, membership: Membership, { keys, passphraseFiles }: RestoreDrill): void {
   if (keys.length === 0) {
     note('the copies of the log keys, which a recovery needs, were NOT tried');

@@ -1,6 +1,6 @@
 /**
- * The drill of the loss of a site. No order can cut a site off, and none should: a person does it, by its power or its network. This
- * watches, by what the leader says, that it is really gone, that the others certify without it, and that it comes back.
+ * The site-loss drill. By design no order can cut a site off, so a person cuts its power or network. The drill checks, from the leader's
+ * status, that the site is really gone, that the others certify without it, and that it comes back.
  */
 
 import type { Connection, Connected } from '../operator/connection.js';
@@ -11,7 +11,7 @@ import { sitesAs, surroundingOf } from '../operator/register/entry-names.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
 import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
 
-/** A site that is cut off does not refuse; it is silent. */
+/** A site that is cut off does not refuse connections, so calls to it must time out. */
 const ANSWER_MS = 3_000;
 
 interface Look {
@@ -19,7 +19,7 @@ interface Look {
   readonly answers: readonly Status[];
 }
 
-/** Null while nobody leads. A leader that is cut off believes for a moment that it still does, in an older term. */
+/** Null while there is no leader. Only the newest term counts, because a leader that is cut off briefly believes that it still leads. */
 async function look(connection: Connection): Promise<Look | null> {
   const all = await connection.callAll('GetStatus', {}, ANSWER_MS);
   const answers = all.flatMap((answer) => ('value' in answer ? [answer.value] : []));
@@ -72,7 +72,7 @@ async function goOnWithout(
 ): Promise<void> {
   const { leader } = await until(`the others to lead without ${site}`, withinMs, async () => {
     const seen = await look(connection);
-    // A leader that has just been elected has not heard everybody yet: the site must not answer here either.
+    // A newly elected leader has not heard from every node yet, so also check that no node at the site answers as its follower.
     const isSilent = seen?.answers.every((own) => own.site !== site || own.leader !== seen.leader.node);
     return seen !== null && isSilent === true && isGone(seen, site) ? seen : null;
   });

@@ -1,6 +1,6 @@
 /**
- * The drill of a stop. A device is stopped without notice, signs that it has stopped, is released, and passes an audit again: first by a
- * stop order, then by an emergency stop of its service.
+ * The stop drill. A device is stopped without notice, signs that it has stopped, is released, and passes an audit again: first with a stop
+ * order, then with an emergency stop of its service.
  */
 
 import type { Order } from '../authority/orders/index.js';
@@ -15,13 +15,12 @@ import { recordAs } from '../authority/records/index.js';
 
 const reason = 'drill';
 
-/** A way to stop a device. */
 interface Way {
   readonly name: string;
   readonly stop: Order;
-  /** @param stop the leaf of that order */
+  /** @param stop the leaf index of the stop order */
   readonly release: (stop: number) => Order;
-  /** What a person does if the drill cannot. */
+  /** The commands with which a person releases the device if the drill cannot. */
   readonly byHand: string;
 }
 
@@ -68,7 +67,7 @@ interface Stopping extends Holding {
   readonly withinMs: number;
 }
 
-/** An order whose answer is lost may have taken effect, or not. */
+/** Warns that an order whose response was lost may still have taken effect, and rethrows. */
 const inDoubt =
   ({ note, way }: Stopping) =>
   (error: unknown): never => {
@@ -104,7 +103,7 @@ async function stopAndRelease(stopping: Stopping): Promise<void> {
   note(`the device passed an audit again (leaf ${leaf}), within ${passing()}`);
 }
 
-/** @returns false while it waits for approvals */
+/** @returns false if the release waits for approvals */
 async function release(stopping: Stopping, stop: number): Promise<boolean> {
   const { note, order, way } = stopping;
   const { waiting } = await order(way.release(stop)).catch(inDoubt(stopping));
@@ -113,7 +112,7 @@ async function release(stopping: Stopping, stop: number): Promise<boolean> {
   return waiting === null;
 }
 
-/** That which the stop has opened, if any. */
+/** Closes the incident that the stop opened, if any. */
 async function closeIncident(holding: Holding, stop: number): Promise<void> {
   const { connection, note, order } = holding;
   const reader = new LogReader(connection);

@@ -1,13 +1,13 @@
 /**
- * Whole files that are either the old one or the new one, never half: temporary file, fsync, rename, fsync of the
- * directory. Crash before the rename: the old file, and a leftover that the next write replaces. After it: the new file.
+ * Replaces files atomically: temporary file, fsync, rename, fsync of the directory. A crash before the rename leaves the old file and a
+ * leftover that the next write replaces; a crash after it leaves the new file.
  */
 
 import { mkdir, open, rename, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** How the name of a file ends whose writing a crash interrupted: nobody reads it, and the next write replaces it. */
+/** Suffix of the temporary file. A leftover from a crash is never read, and the next write replaces it. */
 export const UNFINISHED = '.new';
 
 /** @param mode permission bits; the default is readable by the owner only */
@@ -23,7 +23,7 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
     }
     await rename(temporary, path);
   } catch (error) {
-    // On a full disk the half of a file would take the room that is left.
+    // On a full disk the partial file would use up the remaining space.
     await unlink(temporary).catch(() => undefined);
     throw error;
   }
@@ -35,23 +35,24 @@ async function openNew(path: string, mode: number): Promise<FileHandle> {
     return await open(path, 'wx', mode);
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
-    // What a crash left could have another mode or be a link: never write through it.
+    // A leftover from a crash could have another mode or be a link, so never write through it.
     await unlink(path);
     return open(path, 'wx', mode);
   }
 }
 
 /**
- * Makes a directory and every missing one above it. A new directory is durable only once its parent was synced.
+ * Creates a directory and its missing parents. A new directory is durable only once its parent was synced.
  *
- * Level by level: `mkdir` with `recursive` tries for ever where none can be made, as below /proc (seen with Node 20).
+ * It works level by level, because `mkdir` with `recursive` loops for ever where no directory can be created, as below /proc (seen with
+ * Node 20).
  */
 export async function makeDirectory(path: string): Promise<void> {
-  // Together: a disk does them at once, and one after another each would wait for it.
+  // Sync in parallel: the disk can combine the syncs, whereas sequential ones would each wait for it.
   await Promise.all((await makeLevels(path)).map(syncDirectory));
 }
 
-/** @returns the directories in which one was made */
+/** @returns the directories in which a subdirectory was created */
 async function makeLevels(path: string): Promise<readonly string[]> {
   if (await isDirectory(path)) return [];
   const parent = dirname(path);
@@ -59,7 +60,7 @@ async function makeLevels(path: string): Promise<readonly string[]> {
   try {
     await mkdir(path, { mode: 0o700 });
   } catch (error) {
-    // Another program may have been quicker.
+    // Another process may have created it in the meantime.
     if (await isDirectory(path)) return above;
     throw error;
   }

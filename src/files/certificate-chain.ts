@@ -1,19 +1,19 @@
-/** Certificates come in any order in the files that authorities send; TLS wants one's own first. */
+/** Sorts certificates into a chain. Authorities send them in any order, but TLS needs the leaf first. */
 
 import { equalBytes } from '../base/bytes.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
 
 interface Read {
   readonly der: Uint8Array;
-  /** Null outside the allow-list: it may still be sent along. */
+  /** Null if it cannot be parsed or is outside the allow-list; it may still be sent with the chain. */
   readonly certificate: Certificate | null;
 }
 
 /**
- * The certificate of the key, then the authorities above it, then other authorities. A renewed one may have been added to the old one:
- * the one that ends last counts. Certificates of others are left out.
+ * Returns the key's certificate, then its issuers, then other authorities. If the key has several certificates (after a renewal), the one
+ * that expires last is used. Other holders' certificates are left out.
  * @param spki DER SubjectPublicKeyInfo of the key
- * @returns null when none belongs to the key
+ * @returns null when no certificate belongs to the key
  */
 export function ownChain(
   certificates: readonly Uint8Array[],
@@ -34,7 +34,7 @@ export function ownChain(
   return [...path, ...others].map(({ der }) => der);
 }
 
-/** Those of people, nodes and TSAs, without the authorities above them. */
+/** Selects the end-entity certificates (people, nodes, TSAs), leaving out authorities. */
 export const holdersIn = (certificates: readonly Certificate[]): readonly Certificate[] =>
   certificates.filter(({ authority }) => authority === null);
 

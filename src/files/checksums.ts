@@ -1,6 +1,6 @@
 /**
- * The file SHA256SUMS of a directory, in the format that `sha256sum --check` reads. A backup keeps one beside each node's keys: they are
- * encrypted, so nothing else can show damage without the passphrase, or tell damage from a wrong passphrase.
+ * Writes and verifies a directory's SHA256SUMS file, in the format of `sha256sum --check`. A backup keeps one beside each node's keys: they
+ * are encrypted, so nothing else can detect damage without the passphrase, or tell damage from a wrong passphrase.
  */
 
 import { readFileSync } from 'node:fs';
@@ -20,12 +20,12 @@ export const encodeChecksums = (checksums: Checksums): Uint8Array =>
 
 export interface DamagedFile {
   readonly name: string;
-  /** To follow the name in a sentence. */
+  /** A phrase that follows the file name in a message. */
   readonly problem: string;
 }
 
 export interface VerifiedDirectory {
-  /** Empty if the directory has no such list, or a damaged one. */
+  /** Empty if the checksum file is missing or damaged. */
   readonly checksums: Checksums;
   readonly damaged: readonly DamagedFile[];
 }

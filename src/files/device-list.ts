@@ -1,6 +1,6 @@
 /**
- * A list of devices as people write it: a name on each line, several on one line, or a spreadsheet with a column of names. Only whole
- * names and ids count, because a list that permits something must not mean more than it says.
+ * Parses a hand-written list of devices: one name per line, several on a line, or a spreadsheet with a column of names. Only complete names
+ * and ids match, because a list that permits something must not mean more than it says.
  */
 
 import { readTable, TableError, type TableRow } from './written-table.js';
@@ -8,7 +8,7 @@ import { readTable, TableError, type TableRow } from './written-table.js';
 /** Titles of the column that holds the devices. */
 const TITLES =
   /^(?:(?:device|client|tsa)s?(?: ?(?:name|id))?|name|id|identity|(?:機器|装置|デバイス|tsa)(?:名|id)?|名前|名称)$/;
-/** A cell that says that its row is not meant. */
+/** A cell that suggests that its row should be excluded. */
 const DENIAL = /^(?:no|n|false|ng|x|×|✕|✗|否|不可|いいえ|保留|停止|hold|held|stop|stopped)$/;
 /** Bullets and numbers in front of an item. */
 const MARKER = /^(?:[-*•・●○□■]\s*|\(?\d+[.)]\s+|\(\d+\))/;
@@ -18,7 +18,7 @@ const normalised = (text: string): string => text.normalize('NFKC').trim().toLow
 /** Word processors and Japanese input methods replace the hyphen. */
 const withHyphens = (name: string): string => name.replace(/[\p{Pd}−ー]/gu, '-');
 
-/** The names in a text that somebody typed. */
+/** Splits typed text into normalised device names. */
 export const namesIn = (text: string): string[] =>
   normalised(text.replace(/[#＃].*/, ''))
     .replace(MARKER, '')

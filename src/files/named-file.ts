@@ -1,18 +1,18 @@
 /**
- * A file that a person names, on a command line or in a configuration. Its size is looked at before it is read, and whatever is
- * wrong with it is said in a sentence that names the file and the remedy.
+ * Reads a file that a user names on a command line or in a configuration. The size is checked before reading, and every error message names
+ * the file and the remedy.
  */
 
 import { closeSync, fstatSync, lstatSync, openSync, readSync, readlinkSync, type Stats } from 'node:fs';
 
-/** What the file should hold, and how many bytes that can have. */
+/** The expected contents of a file, and their maximum size in bytes. */
 export interface FileKind {
   /** With its article, for messages: "a receipt". */
   readonly name: string;
   readonly most: number;
 }
 
-/** Limits far above everything that is in use, and far below what would be felt. */
+/** The limits are far above real sizes, and far below sizes that would strain the program. */
 export const fileKinds = {
   configuration: { name: 'a configuration', most: 1_000_000 },
   /** Keys and certificates in PEM, also the collection of all roots that a system trusts. */
@@ -28,11 +28,11 @@ export const fileKinds = {
   timeTransfer: { name: 'a file of time transfer', most: 10_000_000 },
 } as const satisfies Readonly<Record<string, FileKind>>;
 
-/** `code` is that of the system, or FILE_TOO_LARGE. */
+/** `code` is the system's error code, or FILE_TOO_LARGE. */
 export class NamedFileError extends Error {
   override readonly name = 'NamedFileError';
   readonly code: string;
-  /** What is wrong, to follow the name of the file. */
+  /** A phrase that follows the file name in the message. */
   readonly problem: string;
 
   constructor(code: string, path: string, problem: string, remedy: string, options?: ErrorOptions) {
@@ -42,7 +42,7 @@ export class NamedFileError extends Error {
   }
 }
 
-/** The system says what it did not do; who named the file needs to know what to do. */
+/** Translates system error codes into a problem and a remedy for the user. */
 const remedies: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
   ENOENT: ['does not exist', 'correct the path'],
   ENOTDIR: ['leads through a file', 'correct the path'],
@@ -54,14 +54,14 @@ const remedies: Readonly<Record<string, readonly [problem: string, remedy: strin
   ],
 };
 
-/** What an error code of the system means for the file at `path`; null for a code that is not about its name or its rights. */
+/** Explains a system error for the file at `path`; null if the code is not about its path or permissions. */
 export const fileProblem = (code: string, path: string): string | null =>
   remedies[code] === undefined ? null : `${path} ${remedies[code].join('; ')}`;
 
 /**
- * The bytes of the file; also of a pipe, as the shell makes them for `<(command)`.
- * @param judge looks at owner and mode before anything is read: those of the opened file, which cannot be exchanged any more
- * @throws NamedFileError, and what `judge` throws
+ * Reads a file, or a pipe such as the shell creates for `<(command)`.
+ * @param checkStats checks owner and mode before reading. It gets those of the opened file, which can no longer be swapped
+ * @throws NamedFileError, and whatever `checkStats` throws
  */
 export function readNamedFile(
   path: string,
@@ -85,7 +85,7 @@ export function readNamedFile(
     closeSync(descriptor);
   }
 
-  /** Null for more than there can be: a pipe or a device has no size, and a file may grow meanwhile. */
+  /** Returns null beyond the size limit: a pipe or a device has no size, and a file may grow while it is read. */
   function readWhole(from: number): Buffer | null {
     const parts: Buffer[] = [];
     for (let length = 0; length <= kind.most;) {
@@ -103,8 +103,8 @@ export function readNamedFile(
 export const readNamedText = (path: string, kind: FileKind): string => textOf(readNamedFile(path, kind));
 
 /**
- * Text in UTF-8 or UTF-16, with or without a byte order mark: Windows PowerShell writes UTF-16 wherever `>` stands. No text has a
- * zero byte, so that one of the first two tells UTF-16 without a mark.
+ * Decodes UTF-8 or UTF-16, with or without a byte order mark (Windows PowerShell redirects output as UTF-16). Text has no NUL characters,
+ * so a zero in the first two bytes identifies UTF-16 without a mark.
  */
 export function textOf(bytes: Uint8Array): string {
   const [first = 1, second = 1] = bytes;
@@ -144,7 +144,7 @@ function fail(error: Error): never {
   throw error;
 }
 
-/** For people: rounded up, so that a size above a limit never reads like the limit. */
+/** Formats a size, rounded up so that a size above a limit never looks equal to the limit. */
 export function sizeText(bytes: number): string {
   if (bytes < 10_000) return `${bytes} bytes`;
   if (bytes < 1_000_000) return `${Math.ceil(bytes / 1_000)} kB`;

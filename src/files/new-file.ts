@@ -1,11 +1,11 @@
-/** Files and directories that are made once: whole and durable when this returns, and never in the place of others. */
+/** Synchronously creates files and directories. They are complete and durable on return, and never replace existing ones. */
 
 import { closeSync, fsyncSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * The file is not there at all if this fails.
- * @throws what the system says, EEXIST for a name that is taken
+ * On failure no partial file is left behind.
+ * @throws system errors; EEXIST if the name is taken
  */
 export function writeNewFile(file: string, contents: string | Uint8Array, mode: number): void {
   const descriptor = openSync(file, 'wx', mode);
@@ -23,9 +23,9 @@ export function writeNewFile(file: string, contents: string | Uint8Array, mode: 
 }
 
 /**
- * `makeDirectory` of ./atomic-file.ts for callers that cannot wait. `mkdirSync` with `recursive` would never return where no directory
- * can be made, and no signal but SIGKILL would end the program.
- * @returns what was made, the outermost first
+ * Synchronous version of `makeDirectory` in ./atomic-file.ts. `mkdirSync` with `recursive` would never return where no directory can be
+ * created, and only SIGKILL would end the program.
+ * @returns the directories that were created, outermost first
  */
 export function makeDirectoryNow(path: string): readonly string[] {
   if (isDirectory(path)) return [];
@@ -34,7 +34,7 @@ export function makeDirectoryNow(path: string): readonly string[] {
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
-    // Another program may have been quicker.
+    // Another process may have created it in the meantime.
     if (isDirectory(path)) return above;
     throw error;
   }
@@ -50,7 +50,7 @@ function isDirectory(path: string): boolean {
   }
 }
 
-/** `syncDirectory` of ./atomic-file.ts for callers that cannot wait. */
+/** Synchronous version of `syncDirectory` in ./atomic-file.ts. */
 export function syncDirectoryNow(path: string): void {
   // Windows cannot open directories and needs no sync of them.
   if (process.platform === 'win32') return;

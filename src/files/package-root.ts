@@ -1,6 +1,6 @@
 /**
- * Where this package lies on disk: the nearest folder above this file that holds package.json. Counting `..` would
- * differ between sources, dist/ and an installed package.
+ * Finds the root of this package: the nearest folder above this file that holds package.json. A fixed number of `..` would differ between
+ * sources, dist/ and an installed package.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Days as people write them and as spreadsheets save them: `2027-03-31`, `2027/3/31(水)`, `31 Mar 2027`, `31-Mar-27`, `2027年3月31日`,
- * `令和九年三月三十一日`. Only a weekday, a time of day and a zone may stand beside the day, and they never move it. What could be two
- * days is refused with the doubt.
+ * Parses dates as people write them and spreadsheets save them: `2027-03-31`, `2027/3/31(水)`, `31 Mar 2027`, `31-Mar-27`, `2027年3月31日`,
+ * `令和九年三月三十一日`. A weekday, a time of day and a zone may accompany the date, and never shift it. Ambiguous input is refused with an
+ * explanation.
  */
 
 import { civilFromDays, daysFromCivil } from '../time/utc-label.js';
@@ -44,11 +44,11 @@ const forms: readonly RegExp[] = [
   String.raw`(?<year4>\d{4})[ /-]${MONTH}[ /-]${DAY}`,
   String.raw`${DAY}\.?[ /-]${MONTH},?[ /-](?<year4>\d{4})`,
   String.raw`${MONTH} ${DAY},? (?<year4>\d{4})`,
-  // Excel's d-mmm-yy. From 70 on the century is in doubt: it also shows 2099-12-31 as 31-Dec-99.
+  // Excel's d-mmm-yy. From 70 on the century is ambiguous: Excel also shows 2099-12-31 as 31-Dec-99.
   String.raw`(?<day>\d\d?)-${MONTH}-(?<year>[0-6]\d)`,
 ].map((form) => new RegExp(`^${form}$`, 'i'));
 
-/** What people write instead of one day, and the doubt that it leaves. The first that matches is said. */
+/** Ambiguous forms of a date, each with its problem. The first match is reported. */
 const doubts: readonly (readonly [RegExp, problem: string])[] = [
   [
     /^\d\d?[ /-][a-z]{3,9}[ /-]\d\d$|^\d\d?年\d\d?月\d\d?日$/i,
@@ -83,7 +83,7 @@ export function readDay(text: string): number {
   return days;
 }
 
-/** With ASCII digits and hyphens, and without invisible characters or the apostrophe that marks a cell as text. */
+/** Normalises to ASCII digits and hyphens, and drops invisible characters and the apostrophe that marks a cell as text. */
 const plainOf = (text: string): string =>
   text
     .normalize('NFKC')
@@ -93,7 +93,7 @@ const plainOf = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-/** 三十一 and 三一 are both 31. Anything that is no number stays. */
+/** Converts kanji numerals to digits: 三十一 and 三一 are both 31. Malformed numerals keep their 十. */
 function kanjiNumber(written: string): string {
   const digits = written.replace(/[^十]/g, (digit) => String(KANJI_DIGITS.indexOf(digit)));
   return digits.replace(/^(\d)?十(\d)?$/, (_all, tens?: string, ones?: string) => `${tens ?? 1}${ones ?? 0}`);

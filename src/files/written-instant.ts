@@ -1,6 +1,6 @@
 /**
- * Instants as people write them and as programs print them: `2026-11-01`, `2026-11-01 09:30`, `date -Is`, `date`, `date -R`,
- * `journalctl`, `openssl`. Without a zone they are UTC, as everything that this program prints. What could be two dates is refused.
+ * Parses instants as people write them and programs print them: `2026-11-01`, `2026-11-01 09:30`, `date -Is`, `date`, `date -R`,
+ * `journalctl`, `openssl`. The default zone is UTC, as in this program's output. Ambiguous dates are refused.
  */
 
 import type { LeapTable } from '../time/leap-table.js';
@@ -42,7 +42,7 @@ const fieldsBy = (known: readonly RegExp[], plain: string): Fields | undefined =
 
 type Fields = Readonly<Record<string, string | undefined>>;
 
-/** What a text names: an instant, or a whole day or month. `to` does not belong to it. */
+/** An instant, or a whole day or month. `to` is exclusive. */
 export interface WrittenSpan {
   readonly from: TaiNs;
   readonly to: TaiNs;
@@ -54,7 +54,7 @@ export interface WrittenSpan {
  */
 export function readSpan(text: string, table: LeapTable): WrittenSpan {
   const plain = plainOf(text);
-  // A day first: the end of 2026-11-24 could be a zone.
+  // Try the day forms first: the "-24" of 2026-11-24 could be read as the zone of a month.
   const day = fieldsBy(forms, plain);
   const fields = day ?? fieldsBy(monthForms, plain);
   const at = (year: number, ofYear: number, day: number): TaiNs =>
@@ -89,12 +89,15 @@ export function readInstant(text: string, table: LeapTable): TaiNs {
   return found;
 }
 
-/** 1 … 12 for one that exists. */
+/** The month's number; outside 1 … 12 if there is no such month. */
 function monthOf({ month = '' }: Fields): number {
   return /^\d+$/.test(month) ? Number(month) : months.indexOf(month.toLowerCase()) + 1;
 }
 
-/** Offsets are whole minutes: the second stays what it is, also 60. Null for a month or a day that does not exist. */
+/**
+ * Converts the fields to a UTC label; null if the date does not exist. Zone offsets are whole minutes, so the second is unchanged, even if
+ * it is 60.
+ */
 function utcLabel(text: string, fields: Fields): string | null {
   const { year = '', day = '', hour = '0', minute = '0', second = '0', fraction = '0' } = fields;
   const number = monthOf(fields);

@@ -1,6 +1,6 @@
 /**
- * Lengths of time as people write them and as the program prints them: `500ms`, `1h30m`, `5 min`, `±1.5 ms`. Exact to the nanosecond;
- * whatever could mean two lengths is refused.
+ * Parses durations as people write them and the program prints them: `500ms`, `1h30m`, `5 min`, `±1.5 ms`. The result is exact to the
+ * nanosecond; ambiguous input is refused.
  */
 
 import { durNs, type DurNs } from '../time/types.js';
@@ -13,7 +13,7 @@ const MIN = 60n * S;
 const H = 60n * MIN;
 const D = 24n * H;
 
-/** Small letters. A full-width letter and the micro sign are the same as these after normalisation. */
+/** Unit names in lower case. Normalisation maps full-width letters and the micro sign to these. */
 const units: readonly (readonly [size: bigint, names: string])[] = [
   [7n * D, 'w week weeks 週間'],
   [D, 'd day days 日'],

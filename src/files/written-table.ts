@@ -1,6 +1,6 @@
 /**
- * Tables as spreadsheets save them: commas, semicolons or tabs between the cells; a byte order mark; UTF-8, UTF-16 or Shift_JIS; a title
- * and empty rows above the header, and any line ends. Every row knows its line, so that whoever reads it can name the one that is wrong.
+ * Parses tables as spreadsheets save them: separated by commas, semicolons or tabs; in UTF-8, UTF-16 or Shift_JIS, with or without a byte
+ * order mark; with a title and empty rows above the header, and any line ends. Every row carries its line number for error messages.
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
@@ -12,7 +12,7 @@ export class TableError extends Error {
   readonly code = 'TABLE_INVALID';
   readonly line: number;
 
-  /** @param message the fault alone: callers name file and line */
+  /** @param message the problem only; callers add file and line */
   constructor(line: number, message: string, options?: ErrorOptions) {
     super(message, options);
     this.line = line;
@@ -20,15 +20,15 @@ export class TableError extends Error {
 }
 
 export interface TableRow {
-  /** Where it begins. From 1. */
+  /** The line on which the row begins, from 1. */
   readonly line: number;
-  /** Without blanks around them; full-width letters and digits stay as they are. */
+  /** Trimmed; full-width letters and digits are not normalised. */
   readonly cells: readonly string[];
 }
 
 const separators = [',', ';', '\t'] as const;
 
-/** The header is sought among so many lines. */
+/** The number of lines that are searched for the header. */
 const HEAD_LINES = 100;
 
 type IsHeader = (cells: readonly string[]) => boolean;
@@ -51,7 +51,7 @@ export function readTable(
       bom: true,
       relax_column_count: true,
       trim: true,
-      // Within a cell that has none around it, as people type it.
+      // Allow quotes inside an unquoted cell, as people type them.
       relax_quotes: true,
       record_delimiter: ['\r\n', '\n', '\r'],
     }) as unknown as readonly { readonly info: Info; readonly record: readonly string[] }[];
@@ -72,7 +72,7 @@ export function readTable(
   }
 }
 
-/** Only the header can tell: the other rows may have any number of the other separators within their cells. */
+/** Detects the separator from the header, because cells in other rows may contain the other separators. */
 function separatorOf(text: string, isHeader: IsHeader): string {
   for (const line of text.split(/\r\n?|\n/, HEAD_LINES)) {
     const [best] = separators
@@ -112,7 +112,7 @@ function decoded(bytes: Uint8Array): string {
   );
 }
 
-/** What Excel in Japan calls CSV. Null if the bytes are not that. */
+/** Decodes Shift_JIS, in which Japanese Excel saves CSV; null if the bytes are not valid in it. */
 function shiftJisOf(bytes: Uint8Array): string | null {
   try {
     return new TextDecoder('shift_jis', { fatal: true }).decode(bytes);

@@ -1,8 +1,8 @@
-/** A value that cannot be read, or could be read in two ways: what is wrong with it, and what to write instead. */
+/** The error for an unreadable or ambiguous value: what is wrong with it, and what to write instead. */
 export class WrittenValueError extends Error {
   override readonly name = 'WrittenValueError';
   readonly code = 'VALUE_INVALID';
-  /** To follow the value. */
+  /** A phrase that follows the value in the message. */
   readonly problem: string;
   readonly remedy: string;
 

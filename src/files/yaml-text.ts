@@ -1,6 +1,6 @@
 /**
- * YAML that a person wrote or a template made. What would exhaust memory or stack is refused, and every fault is one sentence with
- * its line.
+ * Parses YAML from users or templates. Input that would exhaust memory or stack is refused, and every error is one sentence with a line
+ * number.
  */
 
 import { LineCounter, isScalar, Lexer, parseDocument, visit, type Document } from 'yaml';
@@ -10,7 +10,7 @@ export class YamlError extends Error {
   readonly code = 'YAML_INVALID';
   readonly line: number;
 
-  /** @param message the fault alone: callers name file and line */
+  /** @param message the problem only; callers add file and line */
   constructor(line: number, message: string, options?: ErrorOptions) {
     super(message, options);
     this.line = line;
@@ -19,20 +19,20 @@ export class YamlError extends Error {
 
 export interface YamlText {
   readonly value: unknown;
-  /** Where the value at this path stands, or the nearest one around it. From 1. */
+  /** The line (from 1) of the value at this path, or of the nearest enclosing value. */
   readonly lineOf: (path: readonly (string | number)[]) => number;
 }
 
-/** Nobody nests deeper by hand, and the parser ends the whole process at some thousands. */
+/** Maximum nesting. Hand-written files stay below it, and the parser crashes the process at several thousand levels. */
 const DEEPEST = 100;
 
 /** @throws YamlError */
 export function readYaml(given: string): YamlText {
-  // Each of the three is a line end (YAML 1.2 §5.4), but the parser does not know the one of old Macs.
+  // CR, LF and CRLF are all line ends (YAML 1.2 §5.4), but the parser does not accept a lone CR.
   const text = given.replace(/\r\n?/g, '\n');
   requireShallow(text);
   const lines = new LineCounter();
-  // The parser compares every key with every other.
+  // `uniqueKeys` is off because the parser's check is quadratic; `requireSound` finds duplicates instead.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false });
   const lineAt = (offset: number): number => lines.linePos(offset).line;
   const [fault] = document.errors;
@@ -49,7 +49,10 @@ const wordsFor = ({ code, message }: { readonly code: string; readonly message: 
     ? 'a second document begins here (---); leave one in the file'
     : message.split('\n', 1).join('');
 
-/** What came along from a web page or an input method looks right, and the parser's words would not help. Null for nothing. */
+/**
+ * Explains characters pasted from a web page or typed with an input method: they look right, and the parser's message would not help. Null
+ * if the line has none.
+ */
 function pasted(line: string): string | null {
   if (line.startsWith('```')) return 'the line with ``` belongs to a web page; remove it';
   if (/^ *\t/.test(line)) return 'the line is indented with a tab; YAML takes only spaces there';
@@ -77,7 +80,7 @@ function requireShallow(text: string): void {
   }
 }
 
-/** Keys that stand twice, and texts that were saved in another encoding than UTF-8: their value would be a wrong one. */
+/** Refuses duplicate keys and text that was not saved as UTF-8, since both would yield a wrong value. */
 function requireSound(document: Document, lineAt: (offset: number) => number): void {
   visit(document, {
     Map: (_, { items }) => {
@@ -103,7 +106,7 @@ function expanded(document: Document): unknown {
   try {
     return document.toJS();
   } catch (cause) {
-    // The parser's own limit: aliases of aliases make gigabytes of a few lines.
+    // The parser's alias limit was hit: nested aliases can expand a few lines to gigabytes.
     if (!(cause instanceof ReferenceError)) throw cause;
     const problem = cause.message.startsWith('Excessive')
       ? 'its aliases (*name) stand for too many values; write the values out'

@@ -1,6 +1,6 @@
 /**
- * One audit as people ask for it, made from the records of the log. Everything that is told of past audits is built on these
- * rows: answers, tables, reports. They are the same whoever makes them: a node, an auditor, or somebody with a copied directory.
+ * Builds one row per audit from the records of the log. All answers, tables and reports about past audits use these rows. They are the same
+ * whether a node, an auditor or a reader of a copied directory builds them.
  */
 
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/types.js';
@@ -15,10 +15,10 @@ import { commonOf, strictFieldsOf, type StrictRecord } from '../authority/record
 /** What became of an audit that was passed. */
 export type AuditEnd =
   | { readonly kind: 'certified'; readonly leaf: number; readonly recorded: TaiNs }
-  /** Given up before it was certified. */
+  /** The audit was abandoned before it was certified. */
   | { readonly kind: 'voided'; readonly leaf: number; readonly recorded: TaiNs; readonly reason: string };
 
-/** Where the clock was found; absent for a measurement without a single exchange. */
+/** The time of a measurement and the offset that it found. */
 export interface Found extends TaiInterval {
   /** TSA − UTC(NICT) lies in [low, high]. */
   readonly low: DurNs;
@@ -27,29 +27,29 @@ export interface Found extends TaiInterval {
 
 export interface AuditRow {
   readonly device: string;
-  /** Counts up for each device. It jumps at a recovery, so it is no count of audits. */
+  /** Increases for each device. It jumps at a recovery, so it is not a count of audits. */
   readonly sequence: number;
-  /** Of the record of the measurement: the serial number of its certificate. */
+  /** The leaf of the measurement record, which is also the serial number of the certificate. */
   readonly leaf: number;
   /** The node that measured. */
   readonly node: string;
   /** Cluster time of that record. */
   readonly recorded: TaiNs;
-  /** When it was measured, and what was found. */
+  /** Null for a measurement without a single exchange. */
   readonly found: Found | null;
   /** TAI − UTC at the measurement, for its UTC label. Seconds. */
   readonly taiMinusUtc: number;
   readonly verdict: StatementVerdict;
-  /** Why it is inconclusive; empty otherwise. */
+  /** Why the verdict is inconclusive; empty for other verdicts. */
   readonly reason: string;
-  /** In force at the measurement. */
+  /** The policy values in force at the measurement. */
   readonly limit: DurNs;
   readonly interval: DurNs;
   readonly lease: DurNs;
   /** How long its certificate counts as evidence. */
   readonly certificateLife: DurNs;
   readonly policyVersion: number;
-  /** Null while a pass waits for its certificate, and for ever after any other verdict. */
+  /** Null while a pass awaits its certificate, and always for any other verdict. */
   readonly end: AuditEnd | null;
 }
 
@@ -63,7 +63,7 @@ export type AuditFact =
       readonly end: AuditEnd;
     };
 
-/** What people call it. */
+/** The results of an audit as users see them. */
 export const results = ['passed', 'failed', 'inconclusive', 'voided', 'waiting'] as const;
 export type AuditResult = (typeof results)[number];
 
@@ -73,18 +73,18 @@ export function resultOf({ verdict, end }: Pick<AuditRow, 'verdict' | 'end'>): A
   return end === null ? 'waiting' : end.kind === 'certified' ? 'passed' : 'voided';
 }
 
-/** When it took place: the middle of the measurement, or when it was recorded if nothing was measured. */
+/** The time of an audit: the midpoint of the measurement, or the time of its record if nothing was measured. */
 export const instantOf = ({ found, recorded }: Pick<AuditRow, 'found' | 'recorded'>): TaiNs =>
   found === null ? recorded : taiNs((found.earliest + found.latest) >> 1n);
 
-/** Why it has no certificate; empty if it has one or waits for it. */
+/** Why an audit has no certificate; empty if it has one or is awaiting it. */
 export const reasonOf = ({ reason, end }: Pick<AuditRow, 'reason' | 'end'>): string =>
   end?.kind === 'voided' ? end.reason : reason;
 
 /**
- * The audits that were measured in these leaves, in the order of the log, each with its end as far as the leaves tell it.
+ * The audits measured in these leaves, in log order, each with its outcome if the leaves contain it.
  * @param leaves ascending, without a gap
- * @throws CborError for a record of an audit that cannot be read: an answer must not be silently short of it
+ * @throws CborError for an unreadable audit record, which must not be silently omitted
  */
 export function rowsFrom(
   leaves: Iterable<{ readonly index: number; readonly leaf: Uint8Array }>,
@@ -98,7 +98,7 @@ export function rowsFrom(
   return rowsOf(facts);
 }
 
-/** The rows of facts that were picked already, as in `rowsFrom`. */
+/** Like `rowsFrom`, for facts that have already been extracted. */
 export function rowsOf(facts: Iterable<AuditFact>): readonly AuditRow[] {
   const rows = new Map<string, AuditRow>();
   for (const fact of facts) {
@@ -115,13 +115,13 @@ export function rowsOf(facts: Iterable<AuditFact>): readonly AuditRow[] {
 const nameOf = ({ device, sequence }: { readonly device: string; readonly sequence: number }): string =>
   `${device} ${sequence}`;
 
-/** What `factIn` reads of a record. */
+/** The record fields that `factIn` reads. */
 export const auditKeys = [
   ...['type', 'time', 'node', 'device', 'sequence', 'reason', 'samples', 'taaLow', 'taaHigh'],
   ...['taiMinusUtc', 'judgement', 'policy', 'policyVersion'],
 ] as const;
 
-/** The records of which `factIn` makes something. */
+/** The record types that `factIn` handles. */
 export const auditTypes: readonly string[] = ['measurement', 'certificate', 'voided'];
 
 /** What a record says about an audit; null if it is about something else. @throws CborError if it cannot be read */

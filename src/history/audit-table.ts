@@ -1,6 +1,6 @@
 /**
- * What a stretch of the log says of the audits of one device, as two tables of integers: what was measured, and what ended. What many
- * audits have in common stands once beside the tables of all devices.
+ * Encodes one device's audits in a log segment as two integer tables: measurements and outcomes. Values that many audits share are stored
+ * once per segment.
  */
 
 import { concat } from '../base/bytes.js';
@@ -8,7 +8,7 @@ import { durNs, taiNs } from '../time/types.js';
 import type { AuditEnd, AuditFact, AuditRow, Found } from './audit-row.js';
 import { encodeTable, numbersIn, TableReader, type Column, type Table } from './columns.js';
 
-/** What measurements have in common. */
+/** The values that many measurements share. */
 export interface Terms extends Pick<
   AuditRow,
   | 'node'
@@ -21,16 +21,16 @@ export interface Terms extends Pick<
   | 'certificateLife'
   | 'policyVersion'
 > {
-  /** Whether there was a single exchange. */
+  /** Whether the measurement had at least one exchange. */
   readonly hasFound: boolean;
 }
 
-/** Each different value has one place. */
+/** Assigns an index to each distinct value. */
 class Places<T> {
   readonly values: T[] = [];
   readonly #known = new Map<string, bigint>();
 
-  /** @param key the same for equal values only */
+  /** @param key must be equal exactly for equal values */
   of(key: string, value: T): bigint {
     const known = this.#known.get(key);
     if (known !== undefined) return known;
@@ -43,7 +43,7 @@ class Places<T> {
 /** What the tables of all devices refer to. */
 export interface InCommon {
   readonly terms: readonly Terms[];
-  /** Why audits were voided; empty: one was certified. */
+  /** The reasons why audits were voided. The empty string stands for a certified audit. */
   readonly endings: readonly string[];
 }
 
@@ -52,7 +52,7 @@ type Ended = Extract<AuditFact, { kind: 'ended' }>;
 const MEASURED_COLUMNS = 8;
 const ENDED_COLUMNS = 4;
 
-/** Makes the tables of one device after the other. */
+/** Encodes the tables of a segment, one device at a time. */
 export class AuditTables {
   readonly #terms = new Places<Terms>();
   readonly #endings = new Places<string>();
@@ -77,7 +77,7 @@ export class AuditTables {
       steps(column(found, ({ earliest }) => earliest)),
       column(found, ({ earliest, latest }) => latest - earliest),
       column(found, ({ low }) => low),
-      // What was found is as uncertain as its time, but for the moment that the device took to answer.
+      // The offset interval is as wide as the time interval, apart from the device's response time, so only the difference is stored.
       column(found, ({ earliest, latest, low, high }) => high - low - (latest - earliest)),
       column(rows, ({ recorded }, row) => recorded - (found[row]?.latest ?? 0n)),
     ];
@@ -117,14 +117,14 @@ const nothing = (recorded: AuditRow['recorded']): Found => ({
 const column = <Row>(rows: readonly Row[], value: (row: Row, at: number) => bigint): Column =>
   BigInt64Array.from(rows, value);
 
-/** Each value less the one before it. */
+/** Each value minus the previous one. */
 const steps = (values: Column): Column => values.map((value, row) => value - at(values, row - 1));
 
 const at = (values: Column, row: number): bigint => values[row] ?? 0n;
 
 /**
- * The facts of a device: what was measured, with its end if that stands in the same tables, and then the other ends.
- * @throws RangeError for other bytes
+ * Decodes a device's facts: first the measurements, each with its outcome if that is in the same tables, then the remaining outcomes.
+ * @throws RangeError for malformed bytes
  */
 export function decodeAudits(bytes: Uint8Array, device: string, inCommon: InCommon): readonly AuditFact[] {
   const reader = new TableReader(bytes);
@@ -138,7 +138,7 @@ export function decodeAudits(bytes: Uint8Array, device: string, inCommon: InComm
   return facts;
 }
 
-/** Numbers ascend one by one, except that they jump at a recovery. */
+/** Sequence numbers are consecutive except at a recovery, so a direct lookup is tried before a binary search. */
 function rowNumbered(rows: readonly OpenRow[], sequence: number): OpenRow | undefined {
   const expected = rows[sequence - (rows[0]?.sequence ?? 0)];
   if (expected?.sequence === sequence) return expected;
@@ -156,7 +156,7 @@ const none: Column = new BigInt64Array();
 
 type OpenRow = Omit<AuditRow, 'end'> & { end: AuditEnd | null };
 
-/** Field by field: a month has tens of thousands, and copying objects would take most of the time. */
+/** Builds each row field by field: a month has tens of thousands, and spreading objects would take most of the time. */
 function rowsIn(table: Table, device: string, { terms }: InCommon): readonly OpenRow[] {
   const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
   const [starts = none, widths = none, lows = none, further = none, delays = none] = table.slice(3);
@@ -194,7 +194,7 @@ function rowsIn(table: Table, device: string, { terms }: InCommon): readonly Ope
   return rows;
 }
 
-/** Differences were stored in 64 bits, and wrap around as they did. */
+/** Adds with 64-bit wrap-around, which is how the differences were stored. */
 const sum = (a: bigint, b: bigint): bigint => BigInt.asIntN(64, a + b);
 
 function eachEndIn(

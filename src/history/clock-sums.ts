@@ -1,6 +1,6 @@
 /**
- * What the comparisons of each clock with its references come to, summed up over short times. A month has up to millions of them, spread
- * over the whole log.
+ * Aggregates each clock's comparisons with its references over short periods. A month has up to millions of comparisons, spread over the
+ * whole log.
  */
 
 import { encode, type CborMap } from '../base/cbor.js';
@@ -11,22 +11,22 @@ import { strictFieldsOf } from '../authority/records/index.js';
 /** Comparisons of one node: TAA − UTC(NICT). */
 export interface ClockSum {
   readonly node: string;
-  /** Cluster time from which on they were recorded. All belong to one day of UTC, or to five minutes of TAI. */
+  /** The cluster time at which the period begins. A period lies within one UTC day, or within five minutes of TAI. */
   readonly from: TaiNs;
   readonly count: number;
   readonly lowest: DurNs;
   readonly highest: DurNs;
-  /** Of all offsets, in whole seconds and the rest: a clock that is years off would not fit into one number. */
+  /** The sum of all offsets, split into seconds and nanoseconds, because it would overflow for a clock that is years off. */
   readonly totalS: bigint;
   readonly totalNs: bigint;
   /** The largest uncertainty of a comparison, and the largest stated bound of the served time. */
   readonly uncertainty: DurNs;
   readonly bound: DurNs;
-  /** How many were beyond the alarm or the stop level. */
+  /** The number of comparisons beyond the alarm or stop level. */
   readonly exceeded: number;
 }
 
-/** What `comparisonIn` reads of a record. */
+/** The record fields that `comparisonIn` reads. */
 export const comparisonKeys = [
   'time',
   'node',
@@ -38,14 +38,14 @@ export const comparisonKeys = [
 ] as const;
 
 /**
- * A day of UTC begins TAI − UTC seconds into a day of TAI, and a stretch of the log cannot know how many that are. So each of the first
- * seconds has a sum of its own, and the rest of the day has one.
+ * A UTC day begins TAI − UTC seconds into a TAI day, and a log segment does not know that offset. So each of the first seconds has its own
+ * sum, and the rest of the day shares one.
  */
 const SINGLE_SECONDS = 128n;
 
 export const FIVE_MINUTES = 300n * NS_PER_S;
 
-/** Reports and the plot of a year want days; the plot of a day wants five minutes. */
+/** Reports and the plot of a year use days; the plot of a day uses five minutes. */
 export type Grain = 'day' | 'minutes';
 
 function beginningOfSum(time: bigint, grain: Grain): TaiNs {
@@ -56,7 +56,7 @@ function beginningOfSum(time: bigint, grain: Grain): TaiNs {
 }
 
 /**
- * Null unless it is a comparison with a reference: what monitors say judges the reference, and not the clock.
+ * Returns null unless the comparison is with a reference: a monitor's comparison judges the reference, not the clock.
  * @param record a `clockComparison`
  * @throws CborError if it cannot be read
  */
@@ -80,7 +80,7 @@ export function comparisonIn(leaf: number, record: CborMap, grain: Grain = 'day'
 
 const larger = (a: DurNs, b: DurNs): DurNs => (a > b ? a : b);
 
-/** Both as one, under the node and the time of the first. */
+/** Merges two sums, keeping the node and time of the first. */
 export const together = (a: ClockSum, b: ClockSum): ClockSum => ({
   node: a.node,
   from: a.from,
@@ -94,7 +94,7 @@ export const together = (a: ClockSum, b: ClockSum): ClockSum => ({
   exceeded: a.exceeded + b.exceeded,
 });
 
-/** Collects them: one for each node and time. */
+/** Accumulates one sum for each node and period. */
 export class ClockSums {
   readonly #sums = new Map<string, ClockSum>();
 
@@ -113,7 +113,7 @@ export class ClockSums {
 export const encodeClockSums = (sums: readonly ClockSum[]): Uint8Array =>
   encode({ sums: sums.map((sum) => ({ ...sum })) });
 
-/** @throws CborError for other bytes */
+/** @throws CborError for malformed bytes */
 export const decodeClockSums = (bytes: Uint8Array): readonly ClockSum[] =>
   decodeMap(bytes, 'clocks', (reader) => reader.maps('sums', readSum));
 

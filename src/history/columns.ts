@@ -6,7 +6,7 @@
 /** A column of signed 64-bit integers. */
 export type Column = BigInt64Array;
 
-/** Bytes that every value of a column fits into, sign included; 0 if all are zero. */
+/** The number of bytes that the widest value of a column needs, sign included; 0 if all are zero. */
 function widthOf(column: Column): number {
   let least = 0n;
   let most = 0n;
@@ -24,7 +24,7 @@ function widthOf(column: Column): number {
 /** Columns of equal length. */
 export type Table = readonly Column[];
 
-/** The number of rows, and the columns, each behind its width. */
+/** Writes the number of rows, then each column preceded by its width. */
 export function encodeTable(columns: Table): Uint8Array {
   const rows = columns[0]?.length ?? 0;
   const widths = columns.map(widthOf);
@@ -45,7 +45,7 @@ export function encodeTable(columns: Table): Uint8Array {
   return bytes;
 }
 
-/** Far more than a stretch of the log has records. */
+/** Far more than a log segment has records. */
 const MAX_ROWS = 1 << 20;
 
 /** Reads tables that follow each other. */
@@ -64,7 +64,7 @@ export class TableReader {
     const rows = new DataView(bytes.buffer, bytes.byteOffset + this.#at).getUint32(0);
     this.#at += 4;
     if (rows > MAX_ROWS) throw new RangeError('a table is too long');
-    // One piece of memory for all columns: to get one takes longer than to fill it.
+    // One buffer serves all columns, because allocating takes longer than filling.
     const values = new BigInt64Array(count * rows);
     return Array.from({ length: count }, (_, column) => {
       const width = bytes[this.#at] ?? 9;
@@ -79,7 +79,7 @@ export class TableReader {
 function filled(column: Column, bytes: Uint8Array, at: number, width: number): Column {
   const rows = column.length;
   if (width === 0) return column;
-  // In halves into its memory: a BigInt for every byte would take ten times as long.
+  // Writes 32-bit halves directly into the column's memory: a BigInt for every byte would take ten times as long.
   const halves = halvesOf(column);
   const top = at + (width - 1) * rows;
   for (let row = 0; row < rows; row++) {
@@ -95,7 +95,7 @@ function filled(column: Column, bytes: Uint8Array, at: number, width: number): C
   return column;
 }
 
-/** Of values that a number holds exactly. From their halves: to make a BigInt of each and convert it is slow. */
+/** Converts a column of safe integers to numbers. It uses their 32-bit halves, because converting through BigInt is slow. */
 export function numbersIn(column: Column): readonly number[] {
   const halves = halvesOf(column);
   const numbers: number[] = [];
@@ -109,6 +109,6 @@ export function numbersIn(column: Column): readonly number[] {
 const halvesOf = (column: Column): Int32Array =>
   new Int32Array(column.buffer, column.byteOffset, 2 * column.length);
 
-/** Where the halves of a 64-bit integer stand in the memory of this machine. */
+/** The positions of the halves of a 64-bit integer in this machine's byte order. */
 const LOW = new Int32Array(BigInt64Array.of(1n).buffer).indexOf(1);
 const HIGH = 1 - LOW;

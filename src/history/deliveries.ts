@@ -1,6 +1,6 @@
 /**
- * Which notices have reached the contacts of each subscriber, from the `noticesSent` records. The replicated state cannot say this: it
- * settles a notice that was refused, or has lapsed, in the same way as one that was delivered.
+ * Derives from the `noticesSent` records which notices have reached each subscriber's contacts. The replicated state cannot tell this,
+ * because it settles a refused or expired notice in the same way as a delivered one.
  */
 
 import { noticeOutcomes } from '../authority/commands/node-commands.js';
@@ -12,7 +12,7 @@ const outcomes = [...noticeOutcomes, 'lapsed'] as const;
 
 export interface DeliveryResult {
   readonly subscriber: string;
-  /** Hexadecimal hash of the details that named the contact, and the contact's place in them, from 0. */
+  /** The hexadecimal hash of the subscriber details that list the contact, and the contact's index in them. */
   readonly details: string;
   readonly contact: number;
   readonly notice: number;
@@ -31,9 +31,9 @@ export const readDeliveryResult = (reader: CborReader): DeliveryResult => ({
 });
 
 export interface SubscriberDeliveries {
-  /** The newest result at each of the present contacts that has one. */
+  /** The newest result for each current contact that has one. */
   readonly latest: readonly DeliveryResult[];
-  /** The refusal or lapse of each notice that no contact has accepted, before or since; oldest first. */
+  /** The refusal or expiry of each notice that no contact has ever accepted, oldest first. */
   readonly undelivered: readonly DeliveryResult[];
 }
 
@@ -41,7 +41,7 @@ interface Tally {
   readonly delivered: Set<number>;
   /** By notice. */
   readonly undelivered: Map<number, DeliveryResult>;
-  /** By the contact's place. */
+  /** Keyed by the contact's index. */
   readonly latest: Map<number, DeliveryResult>;
 }
 

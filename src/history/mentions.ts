@@ -1,6 +1,6 @@
 /**
- * What a stretch of the log mentions: each type of record with the nodes and people that such records name, as lines of one text. Who
- * asks for something rare, or for something that never happened, need not read the subjects of every stretch.
+ * A compact summary of a log segment: one line of text for each pair of a record type and a node or person that such a record names. A
+ * query for something rare can then skip most segments without reading their subjects.
  */
 
 import type { RecordFilter, Subject } from './subject.js';
@@ -12,7 +12,7 @@ export function mentionsOf(subjects: readonly Subject[]): string {
   return `\n${[...new Set(lines)].join('\n')}\n`;
 }
 
-/** False only if no record is meant. */
+/** Returns false only if no record of the segment can match. */
 export function mayBeAbout(mentions: string, { type, types, node, person }: RecordFilter): boolean {
   const named = [node, person].flatMap((who) => (who === undefined ? [] : [`${who}\n`]));
   const beginnings = (type === undefined ? types : [type])?.map((one) => `\n${one}\t`) ?? ['\t'];

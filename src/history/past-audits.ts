@@ -1,27 +1,27 @@
-/** Asking for the audits of a device: over a list of stretches that cover the log without a gap. */
+/** Queries a device's audits over a list of segments that cover the log without a gap. */
 
 import { instantOf, resultOf, type AuditFact, type AuditRow } from './audit-row.js';
 import type { Period, Stretch } from './stretch.js';
 
 export interface AuditQuestion {
   readonly device: string;
-  /** When they were measured. */
+  /** The period in which the audits were measured. */
   readonly period: Period;
-  /** Only those measured in this leaf or later ones. */
+  /** Only audits measured at this leaf or later. */
   readonly from: number;
-  /** Only those that did not end with a certificate. */
+  /** If true, only audits that ended without a certificate. */
   readonly failed: boolean;
-  /** At most so many. */
+  /** The maximum number of results. */
   readonly limit: number;
 }
 
 export interface AuditAnswer {
   readonly audits: readonly AuditRow[];
-  /** From which leaf on there may be more; null: these are all. */
+  /** The leaf at which the next page begins; null if there are no more audits. */
   readonly next: number | null;
 }
 
-/** @param stretches ascending; each is read once, and only if it may have an answer */
+/** @param segments ascending; each is read at most once, and only if it may contain a match */
 export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion): AuditAnswer {
   const audits: AuditRow[] = [];
   const next = eachAuditIn(stretches, question, (row) => audits.push(row));
@@ -29,8 +29,8 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
 }
 
 /**
- * The same row by row, for whoever need not keep them: the collector would copy tens of thousands again and again.
- * @returns from which leaf on there may be more; null: these were all
+ * Like `queryAudits`, but row by row, so that the garbage collector need not keep copying tens of thousands of rows.
+ * @returns the leaf at which the next page begins; null if there are no more audits
  */
 export function eachAuditIn(
   stretches: readonly Stretch[],
@@ -48,7 +48,7 @@ export function eachAuditIn(
 class Page {
   readonly #question: AuditQuestion;
   readonly #found: (row: AuditRow) => void;
-  /** In the order of the log; the first ones whose end is known have left it. */
+  /** Rows held back, in log order, until the outcome of the oldest is known. */
   readonly #waiting = new Map<number, AuditRow>();
   #count = 0;
   #next: number | null = null;
@@ -58,7 +58,7 @@ class Page {
     this.#found = found;
   }
 
-  /** It is known where the next one begins, too. */
+  /** True once the page is full and the start of the next page is known. */
   get isFull(): boolean {
     return this.#next !== null;
   }

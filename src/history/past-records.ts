@@ -1,23 +1,23 @@
-/** Finding records by what they are about: over a list of stretches that cover the log without a gap. */
+/** Finds records by their subject, over a list of segments that cover the log without a gap. */
 
 import type { Stretch } from './stretch.js';
 import type { RecordFilter } from './subject.js';
 
 export interface RecordQuestion {
   readonly filter: RecordFilter;
-  /** The first leaf that is looked at, and the one behind the last. */
+  /** The range of leaves to search; `end` is exclusive. */
   readonly start: number;
   readonly end: number;
-  /** At most so many. */
+  /** The maximum number of results. */
   readonly limit: number;
-  /** The last ones instead of the first. */
+  /** If true, the last matches are returned instead of the first. */
   readonly newest: boolean;
 }
 
 export interface RecordAnswer {
-  /** Ascending. */
+  /** The results are in ascending order. */
   readonly leaves: readonly number[];
-  /** `start` of the next page or, for the newest, `end` of the page before; null: there is none. */
+  /** The `start` of the next page or, with `newest`, the `end` of the previous page; null if there is none. */
   readonly next: number | null;
 }
 

@@ -1,4 +1,4 @@
-/** A stretch of the log whose parts lie somewhere else: only those that a question needs are read. */
+/** A log segment whose parts are stored in a file. Only the parts that a query needs are read. */
 
 import { auditTypes, type AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
@@ -9,16 +9,16 @@ import type { Period, Stretch } from './stretch.js';
 import { decodeSubjects, matching } from './subject-list.js';
 import type { RecordFilter } from './subject.js';
 
-/** The parts before those of the devices. */
+/** Part numbers. One part for each device follows from `DEVICES` on. */
 const CONTENTS = 0;
 const SUBJECTS = 1;
 const CLOCKS = { day: 2, minutes: 3 };
 const DEVICES = 4;
 
-/** Reads one part of what `GrowingStretch.encode` made. */
+/** Reads one of the parts that `SegmentBuilder.encode` made. */
 export type ReadPart = (part: number) => Uint8Array;
 
-/** Where it lies and what it covers, to keep at hand for each of thousands. */
+/** A segment's position and coverage, small enough to keep in memory for thousands of segments. */
 export type Outline = Pick<Contents, 'first' | 'end' | 'lastHash' | 'measured' | 'mentions'>;
 
 /** @throws CborError */
@@ -34,7 +34,7 @@ export class StoredStretch implements Stretch {
   readonly #mentions: string;
   readonly #read: ReadPart;
 
-  /** Its methods throw CborError or RangeError if a part is not what was stored, and whatever `read` throws. */
+  /** The methods throw CborError or RangeError if a part is damaged, and pass on whatever `read` throws. */
   constructor({ first, end, measured, mentions }: Omit<Outline, 'lastHash'>, read: ReadPart) {
     this.first = first;
     this.end = end;
@@ -54,7 +54,7 @@ export class StoredStretch implements Stretch {
     return matching(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
   }
 
-  /** The contents are a small part: a device that was never audited must not cost the subjects of the whole log. */
+  /** Checks the small contents part first, so that a query for a device without audits does not read the subjects of the whole log. */
   #lacksAudits({ type = '', device }: RecordFilter): boolean {
     if (device === undefined || !auditTypes.includes(type)) return false;
     return !decodeContents(this.#read(CONTENTS)).devices.includes(device);

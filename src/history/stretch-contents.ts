@@ -1,4 +1,4 @@
-/** The first part of a stored stretch: where it lies, and what its other parts refer to. */
+/** The first part of a stored segment: its position in the log, and the values that its other parts refer to. */
 
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, type CborReader } from '../base/cbor-reader.js';
@@ -10,17 +10,17 @@ import type { Period } from './stretch.js';
 export interface Contents extends InCommon {
   readonly first: number;
   readonly end: number;
-  /** RFC 6962 leaf hash of its last leaf: it was made from this log. */
+  /** RFC 6962 hash of the last leaf, which shows that the segment was built from this log. */
   readonly lastHash: Uint8Array;
   readonly measured: Period | null;
-  /** ./mentions.ts */
+  /** See ./mentions.ts. */
   readonly mentions: string;
   /** In the order of their parts. */
   readonly devices: readonly string[];
 }
 
 const VERSION = 5;
-/** No id has it. The ids stand in one text: a question reads those of hundreds of stretches. */
+/** Occurs in no device id. The ids are joined into one string, because a query decodes those of hundreds of segments. */
 const BETWEEN = '\n';
 
 export const encodeContents = ({ terms, measured, devices, ...contents }: Contents): Uint8Array =>
@@ -32,7 +32,7 @@ export const encodeContents = ({ terms, measured, devices, ...contents }: Conten
     terms: terms.map((each) => ({ ...each })),
   });
 
-/** @throws CborError for other bytes, and for those of another version */
+/** @throws CborError for malformed bytes or another version */
 export const decodeContents = (encoded: Uint8Array): Contents =>
   decodeMap(encoded, 'contents', (reader) => {
     reader.version(VERSION);

@@ -1,6 +1,6 @@
 /**
- * The history of a node is kept in stretches of the log. What is in one follows from its leaves alone: it never changes, is the same at
- * every node, and can be made again at any time.
+ * A node's history index is divided into segments of the log. A segment follows from its leaves alone, so it never changes, is the same on
+ * every node, and can be rebuilt at any time.
  */
 
 import type { CborMap } from '../base/cbor.js';
@@ -21,25 +21,25 @@ import { encodeContents } from './stretch-contents.js';
 import { subjectKeys, subjectOf, type RecordFilter, type Subject } from './subject.js';
 import { encodeSubjects, matching, SubjectList } from './subject-list.js';
 
-/** Leaves of a whole one: some minutes of a busy cluster, some days of a quiet one. */
+/** Leaves per full segment: some minutes of a busy cluster, or some days of a quiet one. */
 export const STRETCH = 1 << 16;
 
-/** What can be asked of one. */
+/** The queries that a segment supports. */
 export interface Stretch {
-  /** Its first leaf, and the one behind its last. */
+  /** The range of leaves; `end` is exclusive. */
   readonly first: number;
   readonly end: number;
   /** When the first and the last of its audits were measured; null without any. */
   readonly measured: Period | null;
-  /** In the order of the log, but for the ends, which follow. */
+  /** The facts in log order, except that outcomes may come last. */
   auditsOf(device: string): readonly AuditFact[];
-  /** The leaves of the records that are meant, ascending. */
+  /** The leaves of the matching records, ascending. */
   leavesAbout(filter: RecordFilter): readonly number[];
-  /** @param grain days, unless it is given */
+  /** The resolution defaults to days. */
   clocks(grain?: Grain): readonly ClockSum[];
 }
 
-/** Both instants belong to it. */
+/** Both ends are inclusive. */
 export interface Period {
   readonly from: bigint;
   readonly to: bigint;
@@ -50,9 +50,9 @@ const audits = new Picker(auditKeys);
 const comparisons = new Picker(comparisonKeys);
 
 /**
- * Its leaves are read when something is asked of it: most questions end before they reach the newest. A record that cannot be read
- * is then a plain Error, which nobody takes for the damage of a file.
- * @param stretch what was read of the same leaves for an earlier question
+ * A segment that parses its leaves only when it is queried, since most queries end before they reach the newest segment. An unreadable
+ * record throws a plain Error, so that it is not mistaken for a damaged file.
+ * @param builder holds what an earlier query parsed of the same leaves
  */
 export function stretchOf(
   first: number,
@@ -79,7 +79,7 @@ export function stretchOf(
   };
 }
 
-/** One that is being read. */
+/** A segment that is built in memory, leaf by leaf. */
 export class GrowingStretch implements Stretch {
   readonly first: number;
   readonly #audits = new Map<string, AuditFact[]>();
@@ -109,7 +109,7 @@ export class GrowingStretch implements Stretch {
 
   /** @throws CborError for a record of an audit or a comparison that cannot be read */
   add(leaf: Uint8Array): void {
-    // Most records of a busy laboratory are like the one before them and about no device: one look is enough.
+    // Most records of a busy laboratory resemble the previous one and concern no device, so its subject is reused.
     if (!this.#repetitions.isRepeatedBy(leaf)) this.#subject = null;
     const subject = (this.#subject ??= subjectOf(subjects.pick(leaf)));
     const fact = subject.device === '' ? null : factIn(this.end, audits.pick(leaf));
@@ -141,7 +141,7 @@ export class GrowingStretch implements Stretch {
     return this.#clocks[grain].all;
   }
 
-  /** Its contents, subjects and clocks, and the audits of each device: what src/store keeps as the parts of one file. */
+  /** Encodes the contents, subjects, clock sums and each device's audits, which src/store keeps as the parts of one file. */
   encode(): readonly Uint8Array[] {
     const tables = new AuditTables();
     const audits = [...this.#audits.values()].map((facts) => tables.encode(facts));

@@ -1,4 +1,4 @@
-/** What each record of a stretch of the log is about: a list of subjects, and the place of one in it for each record. */
+/** The subjects of a segment's records: a list of distinct subjects, and an index into it for each record. */
 
 import { encode, type CborValue } from '../base/cbor.js';
 import { asText, decodeMap } from '../base/cbor-reader.js';
@@ -6,11 +6,11 @@ import { isAbout, type RecordFilter, type Subject } from './subject.js';
 
 export interface SubjectsOfRecords {
   readonly subjects: readonly Subject[];
-  /** One a record. */
+  /** One index into `subjects` for each record. */
   readonly places: ArrayLike<number>;
 }
 
-/** Collects them; `places` has 16 bits each. */
+/** Collects the subjects of a segment. Each index must fit into 16 bits. */
 export class SubjectList implements SubjectsOfRecords {
   readonly subjects: Subject[] = [];
   readonly places: number[] = [];
@@ -31,7 +31,7 @@ export class SubjectList implements SubjectsOfRecords {
   }
 }
 
-/** The numbers of the records that are meant, counted from 0. */
+/** The positions of the matching records within the segment, counted from 0. */
 export function matching({ subjects, places }: SubjectsOfRecords, filter: RecordFilter): readonly number[] {
   const isMeant = subjects.map((subject) => isAbout(subject, filter));
   if (!isMeant.includes(true)) return [];
@@ -42,7 +42,7 @@ export function matching({ subjects, places }: SubjectsOfRecords, filter: Record
 }
 
 export function encodeSubjects({ subjects, places }: SubjectsOfRecords): Uint8Array {
-  // All low bytes first: they compress better so.
+  // All low bytes come first, which compresses better.
   const bytes = new Uint8Array(2 * places.length);
   for (let record = 0; record < places.length; record++) {
     const place = places[record] as number;
@@ -55,7 +55,7 @@ export function encodeSubjects({ subjects, places }: SubjectsOfRecords): Uint8Ar
   });
 }
 
-/** @throws CborError for other bytes */
+/** @throws CborError for malformed bytes */
 export function decodeSubjects(encoded: Uint8Array): SubjectsOfRecords {
   return decodeMap(encoded, 'subjects', (reader) => {
     const subjects = reader.array('subjects', (value, path): Subject => {

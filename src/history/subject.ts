@@ -1,4 +1,4 @@
-/** Whom and what a record is about, as far as people ask for records by it. */
+/** The fields by which records can be searched. */
 
 import type { CborMap } from '../base/cbor.js';
 
@@ -6,23 +6,23 @@ export interface Subject {
   readonly type: string;
   /** The node that brought it into the log. */
   readonly node: string;
-  /** Empty: it is about no device. */
+  /** Empty if the record concerns no device. */
   readonly device: string;
-  /** Who signed it, and who it is about. */
+  /** The person who signed the record, and the person whom it concerns. */
   readonly people: readonly string[];
 }
 
-/** What is absent matches everything. */
+/** An absent field matches everything. */
 export interface RecordFilter {
   readonly type?: string | undefined;
-  /** Any of these. */
+  /** Matches any of these types. */
   readonly types?: readonly string[] | undefined;
   readonly node?: string | undefined;
   readonly device?: string | undefined;
   readonly person?: string | undefined;
 }
 
-/** What `subjectOf` reads of a record. */
+/** The record fields that `subjectOf` reads. */
 export const subjectKeys = ['type', 'node', 'device', 'signer', 'name', 'identity'] as const;
 
 export function subjectOf(record: CborMap): Subject {
@@ -43,7 +43,7 @@ function named(signer: string, about: string): readonly string[] {
   return [...new Set([signer, about])].filter((name) => name !== '');
 }
 
-/** Of an identity that was refused, or that read; empty for a device or a node. */
+/** The person's name in the identity of a refused caller or a reader; empty for a device or a node. */
 function personBehind(identity: string): string {
   if (identity === '') return '';
   const [, role = '', name = ''] = /^taa:\/\/[^/]+\/([^/]+)\/([^/]+)$/.exec(identity) ?? [];

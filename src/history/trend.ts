@@ -1,4 +1,4 @@
-/** A device's audits or a node's comparisons, summed up in steps of time: a year in a few hundred numbers, and no excursion lost. */
+/** Aggregates a device's audits or a node's comparisons into time steps. A year becomes a few hundred numbers that keep every extreme. */
 
 import { instantOf, resultOf } from './audit-row.js';
 import { eachAuditIn } from './past-audits.js';
@@ -7,11 +7,11 @@ import { DAY } from '../time/types.js';
 
 export interface TrendQuestion {
   readonly of: { readonly device: string } | { readonly node: string };
-  /** The first step begins with it. */
+  /** The first step begins at the start of this period. */
   readonly period: Period;
   /** Unit: ns. */
   readonly step: bigint;
-  /** Stretches outside these leaves are not looked at. */
+  /** Segments outside this range of leaves are skipped. */
   readonly start: number;
   readonly end: number;
 }
@@ -19,9 +19,9 @@ export interface TrendQuestion {
 export interface TrendStep {
   readonly from: bigint;
   readonly count: number;
-  /** Of all differences from UTC(NICT); null if none was measured. */
+  /** The range of the differences from UTC(NICT); null if none was measured. */
   readonly range: { readonly lowest: bigint; readonly highest: bigint } | null;
-  /** Of a node: the largest stated bound of the served time. */
+  /** For a node, the largest stated bound of the served time. */
   readonly bound: bigint;
   /** Failed audits, or comparisons beyond the alarm level. */
   readonly faults: number;

@@ -1,4 +1,4 @@
-/** What a node stands on: genesis, keys, data directory and clock. All is checked first, and opened only then. */
+/** The first stage of a node's start: genesis, keys, data directory and clock. Everything is checked before it is opened. */
 
 import { join } from 'node:path';
 import { startClock, type ClockService } from '../clock/index.js';
@@ -18,9 +18,9 @@ import { hasRunBefore, openStore } from './node-store.js';
 
 export interface GroundOptions {
   readonly config: NodeConfig;
-  /** Told how this process ends, if it can say it. */
+  /** Records how this process ends, where possible. */
   readonly lastEnd: LastEnd;
-  /** One line of JSON a notice. */
+  /** Writes one line of JSON for each log event. */
   readonly notifier: Notifier;
 }
 
@@ -28,7 +28,7 @@ export async function openGround({ config, notifier, lastEnd }: GroundOptions) {
   const { genesisBytes, genesis: verified } = readGenesis(config);
   requireFits(config, verified);
   const { genesis } = verified;
-  // Of the files with the credentials, before they are read.
+  // Fingerprint the credential files before reading them, so that no later change is missed.
   const contents = await contentsOf(config);
   const { keys, tls } = openCredentials(config, genesis);
   const listed = readLeapList(config.clock.leapSeconds);
@@ -68,7 +68,7 @@ async function startNodeClock(
     sources: config.clock.sources,
     profile: config.clock.profile,
     rho: { floorPpb: BigInt(config.clock.rhoFloorPpb) },
-    // The clock remembers what operators entered; the log says it again later.
+    // The clock has persisted the operators' entries, and the log supplies them again later.
     leap: { list, entries: [] },
     memoryPath: join(store.directory.clock, 'memory'),
     hasRunBefore: await hasRunBefore(store),

@@ -47,7 +47,7 @@ export function openComponents(
   renewListeners: (tls: TlsMaterial) => void,
 ) {
   const { config, notifier } = options;
-  // What the clock told while the node started.
+  // The clock events that were buffered while the node started.
   const earlier = world.clockEvents();
   const records = closers.add(new ClockRecords(core, world.clock, config.clock, notifier, earlier));
   const counts = new ClockEventCounts(world.clock, earlier);
@@ -133,7 +133,7 @@ export function renderMetrics(
   const reading = world.clock.reading();
   const { host } = records;
   const { taaAlarm: alarm, taaStop: stop } = core.authority.policy();
-  // A clock that knows nothing yet reads 0; then the log says how late it is at least.
+  // A clock without any time yet reads 0; cluster time then gives a lower bound.
   const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
   return world.metrics.render({
     ...coreSnapshot(core),

@@ -1,6 +1,6 @@
 /**
- * A node on the real world: configuration, keys, disk, clock, network, listeners around one NodeCore. What goes wrong
- * while starting is an error with a code and a remedy; what goes wrong with the disk later ends the process.
+ * Starts a production node: configuration, keys, disk, clock, network and listeners around one NodeCore. A failure during the start is
+ * thrown with a code and a remedy; a later disk failure ends the process.
  */
 
 import { AlarmAges } from './metrics/alarm-ages.js';

@@ -1,4 +1,4 @@
-/** The real environment of a NodeCore: its ground, with the network between the nodes and its other files. */
+/** The host environment of a NodeCore: what the bootstrap opened, plus the peer network and the remaining files. */
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
 import type { Ground, GroundOptions } from './bootstrap.js';
 
-/** Real time for the node: Node's event loop behind the Timers door. */
+/** The node's monotonic clock, and its Timers interface on Node's event loop. */
 const hostMono = (): MonoNs => monoNs(process.hrtime.bigint());
 
 const hostTimers: Timers = {
@@ -33,7 +33,7 @@ const hostTimers: Timers = {
       const handle = setImmediate(task);
       return () => clearImmediate(handle);
     }
-    // Node cuts off fractions and counts from when it last looked at the clock. What wakes too early only waits again.
+    // Node truncates fractions and counts from its cached loop time, so round up. A task that wakes early would only have to wait again.
     const handle = setTimeout(task, Math.ceil(Number(delay) / 1e6) + 1);
     return () => clearTimeout(handle);
   },
@@ -43,7 +43,7 @@ export interface WorldOptions extends GroundOptions {
   readonly version: string;
   /** The disk failed or an invariant broke: the process must end. */
   readonly fatal: (error: Error) => void;
-  /** The node was removed from the cluster: a clean stop, and nothing to start again. */
+  /** The node was removed from the cluster: the process must stop cleanly and not be restarted. */
   readonly removed: (detail: string) => void;
 }
 
@@ -69,7 +69,7 @@ export async function openWorld({ config, notifier }: WorldOptions, ground: Grou
     spool: new SpoolFile(join(store.directory.spool, 'records')),
     documents: await DocumentFiles.open(store.directory.documents),
     clockPeers: connectClockPeers(network, clock, names),
-    /** The list that is used now; it may be replaced while the node runs. */
+    /** The leap-second list in use; it may be replaced while the node runs. */
     usedLeapList: () => leapList,
     network,
     peerWatch,

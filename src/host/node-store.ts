@@ -1,4 +1,4 @@
-/** The data directory that the configuration names, opened for this node, and what of it the node's core and clock must know. */
+/** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
 
 import type { SuspectLog, Notifier } from '../node/environment.js';
 import { asError } from '../store/errors.js';
@@ -33,7 +33,7 @@ export async function openStore(
   });
 }
 
-/** What the store found, for the node's core: callbacks, and one sentence that says it all. */
+/** Converts damage that the store found into the core's form: one complete message, and a repair callback. */
 export function suspectLog({ error, repair }: NonNullable<DataDirectory['suspect']>): SuspectLog {
   if (repair === null) return { message: error.message, repair: null };
   const { until } = repair;
@@ -54,7 +54,7 @@ export function suspectLog({ error, repair }: NonNullable<DataDirectory['suspect
   };
 }
 
-/** Whether this node has ever voted or held an entry. A log that was found damaged cannot be asked, and was written. */
+/** Whether this node has ever voted or held an entry. A damaged log cannot be read, but must have been written. */
 export function hasRunBefore({ log, suspect }: DataDirectory): Promise<boolean> {
   if (suspect !== null) return Promise.resolve(true);
   return new Promise((resolve, reject) => {

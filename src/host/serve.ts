@@ -1,4 +1,4 @@
-/** A node that runs: its core, the listeners, and all that watches and tells beside them. */
+/** Runs a node: starts its core, the listeners, and the monitors and background jobs around them. */
 
 import { startServers, type RunningServers } from '../rpc/server.js';
 import { hexOf } from '../base/bytes.js';
@@ -21,12 +21,12 @@ import {
 } from './components.js';
 import { Closers } from './process/closers.js';
 
-/** Calls that are still open at a clean stop get this long. */
+/** How long open calls may take to finish at a clean stop. */
 const STOP_GRACE_MS = 1000;
 
 export interface Daemon {
   readonly core: NodeCore;
-  /** Takes up a new TLS certificate, and reports anew; the notifier is told what came of it. */
+  /** Reloads the TLS certificate, logs the result, and repeats the daily report. */
   reload(): Promise<void>;
   /** Hands leadership over, ends sessions, closes everything. */
   stop(): Promise<void>;
@@ -53,7 +53,7 @@ async function serve(node: RunningNode): Promise<Daemon> {
     await closers.close();
     throw error;
   });
-  // The streams of the peers are calls that nobody would end.
+  // Close the peer streams first: they never end by themselves, and would hold up the servers.
   closers.add(world.network).start();
   // The core hands leadership over and ends its sessions while the listeners still run.
   closers.add({ close: stopCore });

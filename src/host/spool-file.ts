@@ -1,7 +1,6 @@
 /**
- * The spool on disk: `TSP1`, then items, each behind its length and CRC-32 (32 bits each, big-endian). An append is done
- * when it is synced. A start reads up to the first item that is not whole: a crash in the middle of an append leaves
- * exactly that, and what was not synced was never promised.
+ * The spool file: `TSP1`, then items, each preceded by its length and CRC-32 (32 bits each, big-endian). An append completes when it is
+ * synced. Loading stops at the first incomplete item, which is what a crash during an append leaves; such an item was never acknowledged.
  */
 
 import { constants } from 'node:fs';
@@ -18,7 +17,7 @@ const HEAD_BYTES = 8;
 /** The largest record, with room to spare. */
 export const MAX_ITEM_BYTES = 65_536;
 
-/** The whole items of a spool file, and how far they reach; null if it is none. */
+/** The complete items of a spool file, and the offset after them; null if the bytes are not a spool file. */
 export function readSpool(
   bytes: Uint8Array,
 ): { readonly items: readonly Uint8Array[]; readonly end: number } | null {
@@ -45,12 +44,12 @@ export function spoolItem(item: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** One operation at a time, in the order in which they were asked for. */
+/** The tail of the queue that runs operations one at a time, in request order. */
 export class SpoolFile implements SpoolStore {
   readonly #path: string;
   #file: FileHandle | null = null;
   #end = MAGIC.length;
-  /** Where a file goes that could not be read, before another one takes its place; null: there is none. */
+  /** The name to which an unreadable file is moved before a new one is created; null if there is no such file. */
   #aside: string | null = null;
   #last: Promise<void> = Promise.resolve();
 
@@ -85,13 +84,13 @@ export class SpoolFile implements SpoolStore {
     this.#queue(async () => {
       const file = await this.#opened();
       await file.truncate(MAGIC.length);
-      // Also if the sync fails: an item further back would stand behind a hole, where no start finds it.
+      // Set before the sync, which may fail: an item at the old offset would follow a hole, and never be loaded.
       this.#end = MAGIC.length;
       await file.datasync();
     }, done);
   }
 
-  /** After what was asked for before. */
+  /** Closes the file after all queued operations. */
   async close(): Promise<void> {
     await this.#last;
     await this.#file?.close();
@@ -116,13 +115,13 @@ export class SpoolFile implements SpoolStore {
 
   async #setAside(path: string): Promise<void> {
     await rename(this.#path, path).catch((error: unknown) => {
-      // Too many open files, for example: there may be none.
+      // The file may not exist: the read may have failed for another reason, such as too many open files.
       if (!isAbsent(error)) throw error;
     });
     this.#aside = null;
   }
 
-  /** Whatever follows the last whole item is cut off before anything is appended. */
+  /** Opens the file, and truncates it after the last complete item before anything is appended. */
   async #opened(): Promise<FileHandle> {
     if (this.#file !== null) return this.#file;
     if (this.#aside !== null) await this.#setAside(this.#aside);
@@ -142,7 +141,7 @@ export class SpoolFile implements SpoolStore {
   }
 }
 
-/** A disk with little space left takes a part, without an error: the rest says why. */
+/** A nearly full disk accepts part of a write without an error; writing the rest then reports the cause. */
 async function writeAll(file: FileHandle, bytes: Uint8Array, at: number): Promise<void> {
   let written = 0;
   while (written < bytes.length) {

@@ -34,16 +34,16 @@ export interface ClusterPlan {
   readonly directory: string;
   readonly clusterId: string;
   readonly nodes: readonly { readonly name: string; readonly site: string; readonly ports: NodePorts }[];
-  /** Where the nodes find their reference clock; per node, so that a test can move one of them. */
+  /** The port of the reference clock. It is per node, so that a test can shift one node's reference. */
   readonly referencePort: (node: string) => number;
   /** Where a node finds a peer: its peer port, or a proxy in between. */
   readonly peerAddress?: (from: string, to: string) => string;
-  /** The same for the comparison of clocks. */
+  /** Like `peerAddress`, for clock comparisons. */
   readonly clockAddress?: (from: string, to: string) => string;
   /** The leap-seconds.list of every node. */
   readonly leapSeconds?: string | undefined;
   readonly policy: CborMap;
-  /** With which the cluster begins: the newest, unless an older program is to take part. */
+  /** The initial state machine version. Defaults to the newest; set it if an older program is to take part. */
   readonly stateMachineVersion?: number | undefined;
   /** Assumed rate error of every node's oscillator, parts per billion; tests make it large to see a bound grow. */
   readonly rhoFloorPpb?: number | undefined;
@@ -59,9 +59,9 @@ export interface Holder {
   readonly identity: string;
   readonly signer: SynchronousSigner;
   readonly tls: TlsMaterial;
-  /** The same as text, for the SDK. */
+  /** The credentials as PEM text, for the SDK. */
   readonly pem: { readonly cert: string; readonly key: string };
-  /** Files with the same, for programs started from a shell. */
+  /** The credentials as files, for programs started from a shell. */
   readonly files: { readonly certificate: string; readonly key: string; readonly authority: string };
 }
 
@@ -73,11 +73,11 @@ export interface ClusterFiles {
   readonly administrator: Holder;
   /** Configuration file per node name. */
   readonly configurations: ReadonlyMap<string, string>;
-  /** A certificate for a new client or person, under the cluster's authority. */
+  /** Issues a certificate from the cluster's CA for a new client or person. */
   readonly enrol: (role: Role, name: string) => Holder;
 }
 
-/** What a laboratory directory remembers of itself, so that it can be started again. */
+/** The content of cluster.json, which allows a laboratory to be restarted. */
 export interface ClusterOutline {
   readonly clusterId: string;
   readonly referencePort: number;
@@ -85,8 +85,8 @@ export interface ClusterOutline {
 }
 
 /**
- * Null for a directory that holds no laboratory yet.
- * @throws Error for one that is a file, or that another program uses
+ * Returns null if the directory holds no laboratory yet.
+ * @throws Error if the path is a file, or if another program uses the directory
  */
 export function readOutline(directory: string): ClusterOutline | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
@@ -127,7 +127,7 @@ export function clusterFiles(plan: ClusterPlan): ClusterFiles {
   return { plan, genesis, genesisFile, authorityFile, administrator, configurations, enrol };
 }
 
-/** The throw-away CA; its key lies in the clear beside it, which only a laboratory may do. */
+/** Opens or creates the throw-away CA. Its key is stored unencrypted, which is acceptable only in a laboratory. */
 function openRoot(plan: ClusterPlan, certificateFile: string, notBefore: number): CertificateAuthority {
   const keyFile = join(plan.directory, 'ca.key');
   if (existsSync(certificateFile)) {
@@ -287,7 +287,7 @@ function portsOf(plan: ClusterPlan, name: string): NodePorts {
   return node.ports;
 }
 
-/** A cluster id that no two laboratories share, so that a left-over process of one is a stranger to the other. */
+/** A random cluster id, so that a left-over process of one laboratory cannot join another. */
 export function laboratoryClusterId(): string {
   return `lab-${randomBytes(4).toString('hex')}.taa.example`;
 }

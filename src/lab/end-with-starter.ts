@@ -1,6 +1,6 @@
 /**
- * Loaded into a node before its program: the laboratory and the tests give each node a channel that carries nothing. It closes when they
- * end, however they end, and then the node stops as on any SIGTERM, also if it was still starting.
+ * Preloaded into each node that the laboratory or a test starts. The node's otherwise unused IPC channel closes when its parent ends for
+ * any reason, and the node then stops as on SIGTERM, even during start-up.
  */
 
 import { isMainThread } from 'node:worker_threads';

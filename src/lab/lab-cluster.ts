@@ -37,7 +37,7 @@ export interface LabClusterOptions {
   readonly policy: CborMap;
   readonly stateMachineVersion?: number;
   readonly rhoFloorPpb?: number;
-  /** The reference is so much ahead of this host, and with it the whole cluster: it can be the end of a month. Nanoseconds. */
+  /** How far the reference, and so the cluster, is ahead of the host clock, for example to reach the end of a month. Unit: ns. */
   readonly ahead?: bigint;
   /** Section `store` of each node's configuration. */
   readonly store?: Readonly<Record<string, number>>;
@@ -45,7 +45,7 @@ export interface LabClusterOptions {
   readonly notices?: object;
   /** Where a node dials a peer; tests put a proxy in between. */
   readonly peerAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
-  /** The same for the comparison of clocks. */
+  /** Like `peerAddress`, for clock comparisons. */
   readonly clockAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
   /** The leap-seconds.list of every node. */
   readonly leapSeconds?: string;
@@ -60,7 +60,7 @@ export interface RegisteredClient extends Holder {
   readonly device: string;
 }
 
-/** The clock of this host, which the laboratory's reference serves too, and by so many nanoseconds wrong. */
+/** The host clock, which the laboratory's reference also serves, shifted by `offset` ns. */
 export const hostClock = (offset = 0n): NonNullable<ConnectOptions['clock']> => ({
   timescale: 'tai',
   now: () => {
@@ -76,7 +76,7 @@ export class LabCluster {
   readonly #options: LabClusterOptions;
   readonly #processes = new Map<string, TaadProcess>();
   readonly #connection: Connection;
-  /** To single nodes, for the next question. */
+  /** Cached connections to single nodes. */
   readonly #kept = new Map<string, Connection>();
   #closed = false;
 
@@ -93,7 +93,7 @@ export class LabCluster {
     this.#connection = this.connect(files.administrator);
   }
 
-  /** `prepare`, and the start of all nodes; resolves when they are ready. */
+  /** Calls `prepare` and starts all nodes; resolves when they are ready. */
   static async start(options: LabClusterOptions): Promise<LabCluster> {
     const cluster = await LabCluster.prepare(options);
     try {
@@ -168,7 +168,7 @@ export class LabCluster {
     return process;
   }
 
-  /** The same without waiting. */
+  /** Starts a node without waiting until it is ready. */
   launch(name: string, override: NonNullable<LabClusterOptions['process']> = {}): TaadProcess {
     const environment = {
       ...this.#options.process?.environment,
@@ -204,8 +204,8 @@ export class LabCluster {
   }
 
   /**
-   * One node's answer to the administrator. The connection is kept, since a caller that waits for something asks ten times a second;
-   * after a failure the next question dials anew, without the pause that a channel makes.
+   * Queries one node as the administrator. The connection is cached, because callers poll ten times a second. After a failure it is
+   * dropped, so that the next query reconnects without the channel's backoff.
    */
   async ask<T>(node: string, question: (connection: Connection) => Promise<T>): Promise<T> {
     const connection = this.#kept.get(node) ?? this.connectTo(this.files.administrator, [node]);
@@ -227,10 +227,7 @@ export class LabCluster {
     });
   }
 
-  /**
-   * A TSA of this cluster. Its certificates are kept in its own directory unless `store` says otherwise, so that it goes on where it was.
-   * The caller closes it.
-   */
+  /** Connects a TSA, which the caller must close. By default its certificates are stored in its own directory, so that it can resume. */
   connectTsa(holder: Holder, options: Partial<ConnectOptions> = {}): TsaClient {
     const store = options.store ?? join(this.#options.directory, 'clients', holder.name, 'store');
     makeDirectoryNow(store);
@@ -251,7 +248,7 @@ export class LabCluster {
     }));
   }
 
-  /** A new TSA: its certificate, and its registration by the administrator. */
+  /** Issues a certificate for a new TSA, and registers the TSA as the administrator. */
   async register(name: string, policy: Partial<AuditPolicy> = {}): Promise<RegisteredClient> {
     const holder = this.files.enrol('client', name);
     const known = await this.#deviceOf(holder.identity);
@@ -278,7 +275,7 @@ export class LabCluster {
     return this.#connection.call('GetStatus', {});
   }
 
-  /** For a process that is about to end, and cannot wait. */
+  /** Kills all nodes at once, for a caller that is exiting and cannot wait. */
   killAll(): void {
     for (const node of this.#processes.values()) node.signal('SIGKILL');
   }

@@ -1,4 +1,4 @@
-/** The console of a laboratory: that of its administrator, with one more page, whose levers no other console has. */
+/** The laboratory's console: the administrator's console plus a page of fault-injection controls that no other console has. */
 
 import { answering, Refusal, type ConsolePage } from '../console/route.js';
 import { startConsole, type RunningConsole } from '../console/server.js';
@@ -11,7 +11,10 @@ import { isLever, Levers } from './levers.js';
 import { answering as answers, leaderIn, type NodeSight, type Sight, type TsaSight } from './sight.js';
 import { obstacleIn, signedMs } from './stories.js';
 
-/** It may start before the nodes do. @param terminal is also told what each lever has done */
+/**
+ * May be called before the nodes have started.
+ * @param terminal also receives the narration of each control's effect
+ */
 export async function startLabConsole(
   lab: Laboratory,
   pages: readonly ConsolePage[],

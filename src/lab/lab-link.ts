@@ -1,4 +1,4 @@
-/** A line between two nodes that can be cut. All that they say to each other goes through it: consensus over TCP, their clocks over UDP. */
+/** A link between two nodes that can be cut. It proxies all their traffic: consensus over TCP and clock comparisons over UDP. */
 
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ const HOST = '127.0.0.1';
 
 type Ports = ReadonlyMap<string, NodePorts>;
 
-/** What one node sends to instead of the other. */
+/** The proxies that node `from` connects to instead of node `to`. */
 interface End {
   readonly from: string;
   readonly to: string;
@@ -19,7 +19,7 @@ interface End {
 
 export class LabLink {
   readonly #ends: End[] = [];
-  /** Chosen after the line is laid. */
+  /** The nodes' ports, which are chosen only after the link is created. */
   #ports: Ports = new Map();
   #isCut = false;
 
@@ -37,7 +37,7 @@ export class LabLink {
     await once(datagrams, 'listening');
     datagrams.on('message', (bytes, { port }) => {
       const onward = portOf(port === portOf(to) ? from : to);
-      // One that cannot be sent is lost, as on any line.
+      // Send errors are ignored, like packet loss on a real link.
       if (!this.#isCut && onward !== null) datagrams.send(bytes, onward, HOST, () => undefined);
     });
     this.#ends.push({ from, to, datagrams, stream: await LinkProxy.start(() => portOf(to)) });

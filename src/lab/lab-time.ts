@@ -1,7 +1,7 @@
 /**
- * The true time of a laboratory, which its reference serves and its TSAs' own clocks count: the host's, until a leap second is wanted. That
- * can only end a month, so the laboratory skips the days until then, and stays ahead. Both are kept in its directory, because a node never
- * serves a time before one that it has served.
+ * The laboratory's true time, which its reference serves and its TSAs' clocks follow. It equals the host's time until a leap second is
+ * requested. A leap second can only end a month, so the laboratory then skips forward and stays ahead. The offset and the leap-second list
+ * are stored in its directory, because a node never serves a time earlier than one it has served.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -24,10 +24,10 @@ import { hostClock } from './lab-cluster.js';
 import type { ReferenceServer } from './reference-server.js';
 
 const SOURCE = 'the laboratory';
-/** The end of its own lists, in 2096: nobody else announces leap seconds here. POSIX seconds. */
+/** The expiry of the laboratory's own leap-second lists, in 2096, as nobody else announces leap seconds here. POSIX seconds. */
 const NEVER = 4_000_000_000n;
 
-/** As IERS writes a leap-seconds.list, without the explanations. */
+/** Formats a table as an IERS leap-seconds.list, without the comments. */
 export function leapListOf({ updatedPosix, expiresPosix, entries, hash }: LeapTable): Uint8Array {
   const lines = [
     `#$\t${updatedPosix + NTP_TO_POSIX_S}`,
@@ -38,7 +38,7 @@ export function leapListOf({ updatedPosix, expiresPosix, entries, hash }: LeapTa
   return bytesOf(`${lines.join('\n')}\n`);
 }
 
-/** The list with one more inserted second, at the first end of a month that is free and comes after `earliest`. */
+/** Adds a leap second at the first month end that is after both `earliest` and the table's last entry. */
 export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {
   const last = table.entries.at(-1) ?? table.entries[0];
   const after = earliest > last.sinceTai ? earliest : last.sinceTai;
@@ -49,7 +49,7 @@ export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {
 const host = hostClock();
 
 export class LabTime {
-  /** The nodes read it, and again whenever it changes. */
+  /** The leap-seconds.list that the nodes read, and reload when it changes. */
   readonly listFile: string;
   readonly #aheadFile: string;
   #table = builtinLeapTable;
@@ -110,7 +110,7 @@ export class LabTime {
     this.#setReference();
   }
 
-  /** The reference counts POSIX seconds from the host's: the leap seconds that only the laboratory has had are taken off. */
+  /** The reference's offset is relative to the host's POSIX time, so the laboratory's own leap seconds are subtracted. */
   #setReference(): void {
     const now = this.now();
     const own = taiMinusUtcAt(now, this.#table) - taiMinusUtcAt(taiNs(now - this.#ahead), builtinLeapTable);

@@ -1,4 +1,4 @@
-/** A TSA of the laboratory: a program with the SDK. It is audited every second, and says a line only when the outcome changes. */
+/** A laboratory TSA, built on the SDK. It is audited every second, and prints a line only when the outcome changes. */
 
 import { nodeVerifier } from '../base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
@@ -14,7 +14,7 @@ export interface TsaSurroundings {
   readonly print: (line: string) => void;
 }
 
-/** Hears of every audit while it is set. */
+/** Receives the outcome of every audit while it is attached to a TSA. */
 export interface TsaWitness {
   readonly certificate: (certificate: SeenCertificate) => void;
   readonly refusal: (reason: string) => void;
@@ -39,7 +39,7 @@ export class LabTsa {
     return this.#sight;
   }
 
-  /** Certificates that an auditor would refuse. */
+  /** The number of certificates that failed offline verification. */
   get unverified(): number {
     return this.#unverified;
   }
@@ -49,7 +49,7 @@ export class LabTsa {
     client.on('certificate', (certificate) => this.#certified(certificate));
     client.on('verdict', (verdict) => this.#judged(verdict));
     client.on('error', ({ code, message, retryable }) => {
-      // Once it has been audited, it finds another node by itself, and what comes of that is told.
+      // After its first audit, retryable errors are not printed: the TSA fails over by itself, and the outcome is printed instead.
       if (!retryable || this.#sight.decisions === 0) this.#tell(code, UNDATED, message);
     });
     client.on('state', ({ interlock }) => {
@@ -60,7 +60,7 @@ export class LabTsa {
     });
   }
 
-  /** @throws SdkError if it may not issue by then */
+  /** @throws SdkError if the TSA is not permitted to issue within the timeout */
   async permitted(timeoutMs: number): Promise<void> {
     await this.#client?.permitted(timeoutMs);
   }

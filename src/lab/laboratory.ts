@@ -19,13 +19,13 @@ import { LabTsa } from './lab-tsa.js';
 import { nodeSight } from './node-sight.js';
 import { CUT_LINK, heldClocks, STOPPED_NODE, type Sight } from './sight.js';
 
-/** What the second TSA's clock is off. */
+/** The clock error of the second TSA. */
 const WRONG_BY = 700n * NS_PER_MS;
 /** `--once` gives up when the honest TSA has no verified certificate by then. */
 const FIRST_CERTIFICATE_TIMEOUT_MS = 60_000;
-/** A clock that takes longer than this has something to say for itself. */
+/** How long to wait for the clocks to synchronise before starting the TSAs anyway. */
 const CLOCKS_PATIENCE_MS = 10_000;
-/** A start that takes longer may be waiting for a release. */
+/** How often a slow start checks for held clocks that need a release. */
 const HELD_LOOK_MS = 3_000;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
@@ -55,7 +55,7 @@ export class Laboratory {
   readonly link: LabLink;
   readonly honest: LabTsa;
   readonly wrong: LabTsa;
-  /** When it was made, and its certificates with it. */
+  /** When the laboratory and its certificates were created. */
   readonly createdAt: TaiNs;
   /** Whether the clock of the second TSA shows the true time. */
   isTsaRight = false;
@@ -74,7 +74,7 @@ export class Laboratory {
     this.wrong = new LabTsa('tsa-wrong', around);
   }
 
-  /** Its files and its reference; nothing else runs yet. The caller closes it. */
+  /** Creates the laboratory's files and starts its reference, but no node. The caller closes it. */
   static async prepare(directory: string, print: (line: string) => void): Promise<Laboratory> {
     // Refuses the directory of another program, before anything is written there.
     readOutline(directory);
@@ -98,12 +98,12 @@ export class Laboratory {
     }
   }
 
-  /** Resolves when all are ready. A clock that an earlier run left in quarantine would never be, and is released. */
+  /** Resolves when all nodes are ready. Releases any clock that an earlier run left in quarantine, as its node would never be ready. */
   async startNodes(): Promise<void> {
     const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
     const isReady = ready.then(() => true);
     while (!(await Promise.race([isReady, delay(HELD_LOOK_MS, false, { ref: false })]))) {
-      // Without a leader so far: the next look tries again.
+      // The release fails while there is no leader; the next iteration retries.
       const released = await this.releaseClocks('the laboratory starts again').catch(() => []);
       if (released.length > 0) this.#print(`released the clocks of ${released.join(', ')}, which were held`);
     }
@@ -119,12 +119,12 @@ export class Laboratory {
     ]);
     const software = 'taa laboratory';
     this.honest.run(cluster.connectTsa(honest, { software }));
-    // A clock of its own, disciplined by nobody.
+    // This TSA has its own clock, which is not synchronised to the cluster.
     const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));
     this.wrong.run(cluster.connectTsa(wrong, { software, clock: { timescale: 'tai', now } }));
   }
 
-  /** A node does not audit before its clock is synchronised; to be refused is nothing that a newcomer should see first. */
+  /** Waits for the clocks to synchronise. Nodes refuse audits until then, and a refusal should not be a newcomer's first sight. */
   async #clocks(): Promise<void> {
     const deadline = performance.now() + CLOCKS_PATIENCE_MS;
     for (const node of this.cluster.names) {
@@ -151,7 +151,10 @@ export class Laboratory {
     return { positions, nodes, honest: this.honest.sight, wrong: this.wrong.sight };
   }
 
-  /** The administrator's order for each clock that waits for one. @returns their nodes */
+  /**
+   * Releases every held clock by an administrator's order.
+   * @returns the names of their nodes
+   */
   async releaseClocks(reason: string): Promise<readonly string[]> {
     const held = heldClocks(await this.sight());
     const { operator, files } = this.cluster;
@@ -165,7 +168,7 @@ export class Laboratory {
     return held;
   }
 
-  /** Of a run in which no lever was pulled. */
+  /** Summarises a run in which no control was used. */
   async report(): Promise<LaboratoryReport> {
     const { value } = await this.cluster.status();
     const [honest, wrong] = [this.honest.sight.certificates, this.wrong.sight.certificates];
@@ -177,7 +180,7 @@ export class Laboratory {
     };
   }
 
-  /** May be called again. */
+  /** Idempotent. */
   async close(): Promise<void> {
     await Promise.all([this.honest.close(), this.wrong.close()]);
     await this.cluster.close();

@@ -1,22 +1,22 @@
-/** What was seen while a laboratory went through a leap second, and whether that was right. Pure. */
+/** The observations made during a laboratory's leap second, and pure checks that it was handled correctly. */
 
 import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
 import { answering, answerOf, offsetMsOf, type SeenCertificate, type Sight } from './sight.js';
 import { listOf, type Words } from './words.js';
 
-/** Far above what a measurement is uncertain by, far below a second. */
+/** Far above the uncertainty of a measurement, and far below one second. */
 const SLIP_MS = 250;
 
 export interface LeapPassage {
   readonly table: LeapTable;
   /** The midnight after the inserted second. */
   readonly leap: LeapEntry;
-  /** With a certificate and a decided audit of the last seconds of the month. */
+  /** An observation with a certificate and a decided audit from the last seconds of the month. */
   readonly before: Sight;
-  /** With both from after the reference was heard again. */
+  /** An observation with a certificate and a decided audit from after the clocks sampled the reference again. */
   readonly after: Sight;
-  /** Of the honest TSA, from the last one in `before` on. */
+  /** The honest TSA's certificates, starting with the last one in `before`. */
   readonly certificates: readonly SeenCertificate[];
   /** Audits of that TSA that were refused because of the leap second. */
   readonly refused: number;
@@ -29,13 +29,13 @@ export interface LeapPassage {
 export const isInserted = ({ sinceTai }: LeapEntry, instant: TaiNs): boolean =>
   instant >= sinceTai - NS_PER_S && instant < sinceTai;
 
-/** By how much the clocks of the nodes moved against one that knows no leap seconds, and just counts on. */
+/** How far the nodes' clocks moved relative to the second TSA's clock, which ignores leap seconds. */
 function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPassage): number {
   if (before.decided === null || after.decided === null) return Number.NaN;
   return Math.abs(offsetMsOf(after.decided) - offsetMsOf(before.decided));
 }
 
-/** Empty if all went rightly. */
+/** Empty if the leap second was handled correctly. */
 export const faultsOf = (passage: LeapPassage): readonly Words[] => [
   ...clockFaults(passage),
   ...certificateFaults(passage),

@@ -28,26 +28,29 @@ import { listOf, type Words } from './words.js';
 import { recordAs } from '../authority/records/index.js';
 
 const LOOK_MS = 250;
-/** Seconds before the leap second at which the laboratory arrives. If a busy machine is not ready by then, the next month gives it more. */
+/** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;
-/** Until then the clocks do not use the reference, which cannot name these instants. */
+/** For this long after the leap second the clocks ignore the reference, which cannot represent these instants. */
 const UNHEARD = 6n * NS_PER_S;
-/** The certificates of a laboratory last a year. */
+/** The latest leap second, counted from the laboratory's creation. Its certificates are valid for a year. */
 const LAST_LEAP = 330n * 86_400n * NS_PER_S;
 
 export interface LeapWatcher {
-  /** Each step, when it is done. */
+  /** Called after each completed step. */
   readonly tell: (step: Words) => void;
   readonly signal: AbortSignal;
 }
 
-/** False once the laboratory has skipped so many months that its certificates would end. */
+/** False once another leap second would take the laboratory too close to the expiry of its certificates. */
 export const hasRoomForLeap = ({ time, createdAt }: Laboratory): boolean =>
   lastOf(withNextLeap(time.table, time.now())).sinceTai < createdAt + LAST_LEAP;
 
 const lastOf = ({ entries }: LeapTable): LeapEntry => entries.at(-1) ?? entries[0];
 
-/** It waits as long as the laboratory takes. @throws the reason of the signal; RpcError if an order fails */
+/**
+ * Has no timeout of its own.
+ * @throws the signal's reason, or RpcError if an order fails
+ */
 export async function passLeapSecond(lab: Laboratory, watcher: LeapWatcher): Promise<LeapPassage> {
   await until(lab, watcher.signal, ({ honest }) => honest.mayIssue);
   for (const seconds of LEADS_S) {
@@ -91,7 +94,7 @@ async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: Lea
   });
 }
 
-/** Null if the leap second came before all was in order. */
+/** Skips to just before the leap second. Returns null if it began before the cluster was certifying again. */
 async function approach(
   lab: Laboratory,
   leap: LeapEntry,
@@ -108,7 +111,7 @@ async function approach(
   const isLate = (): boolean => lab.time.now() >= begins;
   const held: string[] = [];
   const arrived = await until(lab, signal, async (sight) => {
-    // To a clock the skip is a jump of the reference, and the third within an hour puts it into quarantine.
+    // A clock sees the skip as a jump of its reference, and the third jump within an hour puts it into quarantine.
     if (isHeld(sight)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
     return isLate() || allRunning(sight, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
   });

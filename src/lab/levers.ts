@@ -1,4 +1,4 @@
-/** The levers of a laboratory. Each does the real thing; then the laboratory is watched until it is clear what came of it. */
+/** The laboratory's fault-injection controls. Each causes a real fault or repair, which is then observed until its effect is clear. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { leverPlaces, type Lever, type Offer, type Story, type Told } from '../console/view/lab/api.js';
@@ -10,9 +10,9 @@ import { extended, leapStory, storyOf, trailFrom, type PlainLever } from './stor
 import { together, type Words } from './words.js';
 
 const LOOK_MS = 250;
-/** Backwards: forwards it would put the wrong TSA exactly on the limit. */
+/** Negative, because a positive error would put the wrong TSA exactly on the limit. */
 const REFERENCE_ERROR = -200n * NS_PER_MS;
-/** While it lasts no other lever moves, so it must end even if a node was killed by hand. */
+/** A leap second blocks all other controls, so it must time out even if a node was killed by hand. */
 const LEAP_PATIENCE_MS = 600_000;
 const STORIES_KEPT = 20;
 
@@ -68,7 +68,7 @@ export class Levers {
     return this.#stories;
   }
 
-  /** Of each pair, the one that would change something. */
+  /** The controls to show: from each pair, the one that would change the current state. */
   offers(sight: Sight): readonly Offer[] {
     const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved } = sight.positions;
     const levers: readonly Lever[] = [
@@ -88,7 +88,7 @@ export class Levers {
     const place = leverPlaces[lever];
     if (place === 'node' || place === 'link' || place === 'release') return null;
     if (sight.honest.isStopped || sight.wrong.isStopped) return hindrances.stopped;
-    // A clock without a time has nothing that a jump could contradict.
+    // A clock that serves no time could not detect a jump of the reference.
     if (place === 'reference')
       return allRunning(sight, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
     if (place === 'tsa') return null;
@@ -98,7 +98,7 @@ export class Levers {
       : hindrances.service;
   }
 
-  /** @returns why it was not pulled; null once its story has begun */
+  /** @returns why the control cannot be used, or null once its narration has begun */
   async pull(lever: Lever): Promise<Words | null> {
     const before = await this.#lab.sight();
     const offer = this.offers(before).find((each) => each.lever === lever);
@@ -135,7 +135,7 @@ export class Levers {
         signal.aborted ? { ending: 'overtaken', sentences: [] } : { ending: 'wrong', sentences: [failed] },
       );
     } finally {
-      // Whoever aborted it is busy now.
+      // After an abort, the busy flag belongs to the caller that aborted.
       if (!signal.aborted) this.#isBusy = false;
     }
   }

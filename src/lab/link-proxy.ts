@@ -1,12 +1,12 @@
 /**
- * A TCP proxy for one direction of dialling between two nodes, without privileges: passes, delays, cuts, or swallows. The
- * delay is one way and the same for both directions; the order of bytes is kept. No loss, no slow start, no congestion
- * window: the time that one message takes is modelled, the throughput of a long line is not.
+ * An unprivileged TCP proxy for the connections that one node opens to another. It can forward, delay, cut or drop traffic. The delay
+ * applies to each direction and preserves byte order. There is no loss, slow start or congestion window, so it models the latency of a long
+ * link but not its throughput.
  */
 
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
-/** Bytes under way in one direction of one connection; beyond, the sender is not read. */
+/** The most bytes in flight in one direction of a connection. Beyond this, the sender is paused. */
 const MAX_UNDER_WAY = 64 << 20;
 
 export class LinkProxy {
@@ -21,7 +21,7 @@ export class LinkProxy {
     this.#server = createServer((inbound) => this.#accept(inbound));
   }
 
-  /** @param target port on loopback, asked at each connection; null breaks the connection */
+  /** @param target returns the loopback port for each new connection, or null to drop the connection */
   static async start(target: () => number | null): Promise<LinkProxy> {
     const proxy = new LinkProxy(target);
     await new Promise<void>((resolve, reject) => {
@@ -35,18 +35,18 @@ export class LinkProxy {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** From now on each byte takes so much longer in each direction. Timers are coarse: up to a millisecond more. */
+  /** Sets the delay in each direction. Timers are coarse and may add up to a millisecond. */
   delay(milliseconds: number): void {
     this.#delayMs = milliseconds;
   }
 
-  /** Nothing passes any more and nobody is told, as when a cable is pulled; new connections hang as well. */
+  /** Silently stops all traffic, like a pulled cable. New connections hang as well. */
   cut(): void {
     this.#open = false;
     for (const socket of this.#sockets) socket.pause();
   }
 
-  /** Passes again; what hung is broken, as a stateful firewall would after an outage. */
+  /** Restores the link and breaks the stalled connections, as a stateful firewall would after an outage. */
   heal(): void {
     if (this.#open) return;
     this.#open = true;
@@ -88,7 +88,7 @@ export class LinkProxy {
       if (this.#open) from.resume();
     });
     from.on('close', () => {
-      // What was sent before an ordinary end still arrives, and the end behind it.
+      // After a clean close, the delayed data and the end of the stream must still be delivered.
       if (from.readableEnded) return;
       line.clear();
       to.destroy();
@@ -109,7 +109,7 @@ interface UnderWay {
   readonly chunk: Buffer | null;
 }
 
-/** What is under way in one direction, in order. */
+/** The queue of delayed chunks for one direction. */
 class DelayLine {
   readonly #passes: () => boolean;
   readonly #deliver: (chunk: Buffer | null) => void;
@@ -162,7 +162,7 @@ class DelayLine {
       if (due > now) break;
       passed += 1;
       this.#bytes -= chunk?.length ?? 0;
-      // What a cut line still held is lost with its connection.
+      // Data that was queued when the link was cut is lost with its connection.
       if (this.#passes()) this.#deliver(chunk);
     }
     this.#waiting.splice(0, passed);

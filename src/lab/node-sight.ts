@@ -1,4 +1,4 @@
-/** Asks one node of a laboratory what `taactl status` and `taactl clock status` would. */
+/** Observes one laboratory node, with the same calls as `taactl status` and `taactl clock status`. */
 
 import { taiNs } from '../time/types.js';
 import type { GetClockResponse__Output as Clock } from '../wire/gen/taa/v1/GetClockResponse.js';

@@ -1,6 +1,6 @@
 /**
- * npm starts a program through a shell that passes no signal on: whoever ends npm (a supervisor, a container, `kill %1`) would leave
- * the program running for ever. So the program looks whether its npm is still there.
+ * Detects that the npm which started this process has ended. npm runs programs through a shell that does not forward signals, so ending npm
+ * (by a supervisor, a container or `kill %1`) would otherwise leave the program running for ever.
  */
 
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ interface ProcessFacts {
   readonly command: readonly string[];
 }
 
-/** Null where the system has no /proc: then only the end of the parent itself is noticed. */
+/** Returns null on systems without /proc, where only the end of the direct parent is detected. */
 function factsOf(pid: number): ProcessFacts | null {
   try {
     // proc(5): the second field is a name in parentheses, which may hold spaces; the fourth is the parent.

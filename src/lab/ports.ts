@@ -1,22 +1,22 @@
-/** Ports on loopback for the clusters of this process, free for TCP and for UDP. */
+/** Allocates loopback ports that are free for both TCP and UDP. */
 
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 
 /**
- * Below the range of outgoing connections (32768 and more on Linux): such a port could be taken between this check and the start of a
- * node, or while a node is down.
+ * The range lies below the ephemeral ports (32768 and up on Linux), which an outgoing connection could take between this check and a node's
+ * start, or while a node is down.
  */
 const FIRST = 10_000;
 const END = 32_000;
 /** Ports that a process reserves at once. It listens on the first as long as it runs, so that other processes skip the block. */
 const BLOCK = 64;
 
-/** Processes with neighbouring ids begin apart. */
+/** Processes with neighbouring ids start in different blocks. */
 let next = FIRST + ((process.pid * BLOCK) % (END - FIRST - BLOCK));
 let left = 0;
 
-/** None is given twice, nor to another process, also while nobody listens there. */
+/** No port is handed out twice, by this or another process, even while nothing listens on it. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
@@ -29,7 +29,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 }
 
 async function takeBlock(): Promise<void> {
-  // Blocks have the same borders for everybody.
+  // All processes use the same block boundaries.
   next = FIRST + Math.ceil((next - FIRST) / BLOCK) * BLOCK;
   for (;;) {
     if (next + BLOCK > END) next = FIRST;
@@ -42,7 +42,7 @@ async function takeBlock(): Promise<void> {
   }
 }
 
-/** Listens there until this process ends. */
+/** Tries to listen on the port until this process ends; resolves to whether that succeeded. */
 function isKept(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -14,10 +14,10 @@ import { readWallSharply } from '../clock/monotonic.js';
 
 const HOST = '127.0.0.1';
 
-/** What the server answers with instead of time; by its place in the shared memory. */
+/** Kiss-o'-death codes that the server can send instead of the time. The shared memory holds an index into this list. */
 export const kissCodes = [null, 'RATE', 'DENY', 'RSTR'] as const;
 
-/** Memory that the server's thread reads with every answer, so that a change takes effect immediately. */
+/** Indexes into the shared memory that the server thread reads for every answer, so that changes take effect immediately. */
 export const CONTROLS = { offset: 0, kiss: 1, leap: 2 } as const;
 
 export interface ReferenceWorkerData {
@@ -55,7 +55,7 @@ export class ReferenceServer {
     return this.#port;
   }
 
-  /** Shifts the timescale immediately, to `ns` from the one that was set at the start. */
+  /** Immediately sets the served time's offset from the timescale fixed at start-up. */
   setOffset(ns: bigint): void {
     Atomics.store(this.#controls, CONTROLS.offset, ns);
   }

@@ -1,9 +1,9 @@
-/** Command lines that a person copies from the screen into a shell, in any kind of installation. */
+/** Builds command lines that a user can copy into a shell, for any kind of installation. */
 
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join, relative } from 'node:path';
 
-/** A word as a POSIX shell reads it back. */
+/** Quotes a word for a POSIX shell where necessary. */
 export const shellWord = (text: string): string =>
   /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
@@ -21,7 +21,7 @@ export function shellCommand(
   { directory, path }: { readonly directory: string; readonly path: string },
 ): string {
   const local = join('node_modules', '.bin');
-  // npm puts these folders on the path of what it starts. The terminal next to it does not have them.
+  // npm adds these folders to the PATH of its children only; the user's own terminal does not have them.
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(local));
   const first = folders.map((folder) => join(folder, name)).find((candidate) => existsSync(candidate));
   if (first !== undefined && sameFile(first, file)) return name;

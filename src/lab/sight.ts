@@ -1,27 +1,27 @@
-/** What is seen of a laboratory at one moment: by asking its nodes, and by listening to its TSAs. All that it tells is made from this. */
+/** An observation of the laboratory at one moment, from its nodes' answers and its TSAs' events. All narration is based on these. */
 
 import type { TaiNs } from '../time/types.js';
 
-/** The node that a lever stops. */
+/** The node that the `stop-node` control stops. */
 export const STOPPED_NODE = 'tokyo';
-/** The line that a lever cuts: with both levers pulled, no two nodes reach each other. */
+/** The link that `cut-link` cuts. With STOPPED_NODE stopped as well, no two nodes can reach each other. */
 export const CUT_LINK = ['osaka', 'fukuoka'] as const;
 
 export interface NodeAnswer {
-  /** Empty while it knows none. */
+  /** Empty while the node knows no leader. */
   readonly leader: string;
   readonly term: number;
   readonly records: number;
-  /** It could audit a TSA. */
+  /** True if the node could audit a TSA. */
   readonly isWell: boolean;
   /** `held`: it serves no time until an administrator releases it. */
   readonly clock: 'serving' | 'searching' | 'held';
   readonly epoch: number;
-  /** Of the reference, accepted since its start. */
+  /** The number of reference samples accepted since the node started. */
   readonly samples: number;
   /** Null unless the clock serves. */
   readonly time: { readonly tai: TaiNs; readonly taiMinusUtc: number } | null;
-  /** Check word of its list of leap seconds. */
+  /** The hash of the node's leap-second list. */
   readonly leapList: string;
   /** Nodes that answer when it compares clocks. */
   readonly hears: readonly string[];
@@ -42,11 +42,11 @@ export interface Decided {
 
 export interface SeenCertificate {
   readonly sequence: number;
-  /** Place of its measurement in the log. */
+  /** The leaf index of the certificate's measurement. */
   readonly serial: number;
   readonly node: string;
   readonly measuredAt: TaiNs;
-  /** As it states; null if it does not verify. */
+  /** The value stated in the certificate; null if the certificate does not verify. */
   readonly taiMinusUtc: number | null;
   /** By `performance.now()`. */
   readonly receivedMs: number;
@@ -55,7 +55,7 @@ export interface SeenCertificate {
 export interface TsaSight {
   readonly name: string;
   readonly mayIssue: boolean;
-  /** By an order, which somebody gave with taactl or on another page. */
+  /** True if the TSA was stopped by an order, given with taactl or on another console page. */
   readonly isStopped: boolean;
   /** How often it has lost the permission to issue. */
   readonly interruptions: number;
@@ -65,7 +65,7 @@ export interface TsaSight {
   readonly decided: Decided | null;
 }
 
-/** Which levers are pulled. */
+/** The current settings of the controls. */
 export interface Positions {
   readonly isNodeStopped: boolean;
   readonly isLinkCut: boolean;
@@ -90,11 +90,11 @@ export const answering = ({ nodes }: Sight): readonly Answering[] =>
 export const answerOf = ({ nodes }: Sight, node: string): NodeAnswer | null =>
   nodes.find(({ name }) => name === node)?.answer ?? null;
 
-/** Whether every node that runs has answered, and so. */
+/** Whether every running node has answered and satisfies `holds`. */
 export const allRunning = ({ nodes }: Sight, holds: (node: Answering) => boolean): boolean =>
   nodes.every(({ name, isRunning, answer }) => !isRunning || (answer !== null && holds({ name, ...answer })));
 
-/** One that was cut off believes for a moment that it still leads, in an older term. */
+/** The leader of the newest term. A node that was cut off may briefly still claim to lead an older term. */
 export function leaderIn(sight: Sight): string | null {
   const nodes = answering(sight);
   const newest = Math.max(...nodes.map(({ term }) => term));
@@ -107,11 +107,11 @@ export const recordsIn = (sight: Sight): number =>
 export const heldClocks = (sight: Sight): readonly string[] =>
   answering(sight).flatMap(({ name, clock }) => (clock === 'held' ? [name] : []));
 
-/** Its newest certificate, if that was measured after `earlier` was seen. */
+/** The TSA's newest certificate, if it was measured after the observation `earlier`. */
 export const certificateSince = (earlier: Sight, { certificate }: TsaSight): SeenCertificate | null =>
   certificate !== null && certificate.serial >= recordsIn(earlier) ? certificate : null;
 
-/** Its newest decided audit, if that began after `earlier` was seen: the one that was under way then does not count. */
+/** The TSA's newest decided audit, if it began after `earlier`. The audit that was in progress then does not count. */
 export const decidedSince = (earlier: TsaSight, { decisions, decided }: TsaSight): Decided | null =>
   decisions >= earlier.decisions + 2 ? decided : null;
 

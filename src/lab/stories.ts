@@ -1,4 +1,4 @@
-/** What a lever did, in sentences. Pure: each is made from what was seen, and none is said before it was. */
+/** Narrates the effect of a control. The functions are pure, and state nothing until it has been observed. */
 
 import { leverPlaces, type Lever, type Story } from '../console/view/lab/api.js';
 import { placeOf } from '../console/view/lab/words.js';
@@ -25,7 +25,7 @@ export type PlainLever = Exclude<Lever, 'leap-second'>;
 
 interface Plot {
   readonly deed: Words;
-  /** Null until it shows. */
+  /** Returns null until the effect is observed. */
   readonly effect: (before: Sight, now: Sight) => Words | null;
 }
 
@@ -136,14 +136,14 @@ const plots: Readonly<Record<PlainLever, Plot>> = {
   },
 };
 
-/** What was seen since a lever was pulled. */
+/** What has been observed since a control was used. */
 export interface Trail {
   readonly lever: PlainLever;
   readonly before: Sight;
-  /** The first sight in which the lever showed. */
+  /** The first observation that showed the control's effect. */
   readonly effect: { readonly sight: Sight; readonly words: Words } | null;
   readonly now: Sight;
-  /** Between two certificates of the honest TSA. */
+  /** The longest interval between two certificates of the honest TSA. */
   readonly longestPauseMs: number;
 }
 
@@ -166,7 +166,7 @@ export function extended(trail: Trail, now: Sight): Trail {
 export function storyOf(trail: Trail): Story {
   const { lever, effect, now } = trail;
   const told = [plots[lever].deed, ...(effect === null ? [] : [effect.words])];
-  // A jump, like a release, reaches one clock after the other: only then is it known which are held.
+  // A jump or a release reaches the clocks one by one, and only afterwards is it known which are held.
   const isUnderWay =
     effect === null && ['reference', 'release'].includes(leverPlaces[lever]) && !isSplit(now);
   const obstacle = isUnderWay ? null : obstacleIn(now);
@@ -178,7 +178,7 @@ export function storyOf(trail: Trail): Story {
 
 const isSplit = ({ positions }: Sight): boolean => positions.isNodeStopped && positions.isLinkCut;
 
-/** Why nothing will be issued until another lever is pulled; null while a TSA may still issue. */
+/** Why no certificate will be issued until another control is used; null while a TSA may still issue. */
 export function obstacleIn(sight: Sight): Words | null {
   if (sight.honest.mayIssue) return null;
   if (sight.honest.isStopped)
@@ -230,7 +230,7 @@ function aftermath(trail: Trail, effect: Sight): readonly Words[] | null {
   return decided === null ? null : [ACQUIRED, belief(now, decided), service];
 }
 
-/** The leader, and those who follow it. */
+/** Names the leader and its followers; null if they are not a majority. */
 function majorityIn(sight: Sight): Words | null {
   const leader = leaderIn(sight);
   const led = answering(sight).filter(

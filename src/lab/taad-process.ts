@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findPackageRoot } from '../files/package-root.js';
 
-/** Two cores that dozens of others use as well need most of a minute to start three nodes. */
+/** Generous, because a heavily loaded two-core machine needs most of a minute to start three nodes. */
 const READY_PATIENCE_MS = 120_000;
 /** A clean stop that takes longer than this becomes a kill. */
 const STOP_PATIENCE_MS = 10_000;
@@ -24,7 +24,7 @@ export interface TaadOptions {
   readonly wrapper?: readonly string[];
 }
 
-/** What the unit of an installed node sets for its process: here a node runs as it does there. */
+/** The environment variables of the systemd unit, so that a laboratory node runs like an installed one. */
 function unitEnvironment(): Readonly<Record<string, string>> {
   const unit = readFileSync(join(findPackageRoot(), 'deploy', 'taad.service'), 'utf8');
   return Object.fromEntries(
@@ -44,7 +44,7 @@ export class TaadProcess {
       options.program ?? join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'cmd', 'taad.js');
     const watch = new URL('end-with-starter.js', import.meta.url).href;
     const command = [...(options.wrapper ?? []), process.execPath, '--import', watch, program];
-    // The file itself, not a pipe: what a process says as it ends is there when it has ended.
+    // Output goes straight to the file, not through a pipe, so that the last lines are there as soon as the process has exited.
     const log = openSync(options.logFile, 'a');
     this.#child = spawn(command[0] as string, [...command.slice(1), '--config', options.configuration], {
       // The channel is for ./end-with-starter.ts.
@@ -54,7 +54,7 @@ export class TaadProcess {
     closeSync(log);
     this.exited = new Promise((resolve, reject) => {
       this.#child.once('error', reject);
-      // This process may end without a clean stop: no node is left behind then.
+      // Kills the node if this process exits without stopping it.
       const endWithParent = (): void => void this.#child.kill('SIGKILL');
       process.once('exit', endWithParent);
       this.#child.once('exit', (code, signal) => {
@@ -73,7 +73,7 @@ export class TaadProcess {
     return this.#running;
   }
 
-  /** Resolves when /readyz says yes: also the clock serves. Rejects when the process ends or the time is over. */
+  /** Resolves when /readyz succeeds, which implies that the clock serves time. Rejects if the process exits or the timeout passes. */
   async ready(timeoutMs = READY_PATIENCE_MS): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     while (performance.now() < deadline) {
@@ -84,7 +84,7 @@ export class TaadProcess {
     throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastWords()}`);
   }
 
-  /** Its log may be gone with its directory when somebody reads the error. */
+  /** Errors quote the last log line, because the log file may be deleted before anybody reads the error. */
   #lastWords(): string {
     return readFileSync(this.options.logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '';
   }

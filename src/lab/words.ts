@@ -1,4 +1,4 @@
-/** What a laboratory says, in both languages. */
+/** Helpers for the laboratory's bilingual messages. */
 
 import { placeOf } from '../console/view/lab/words.js';
 import type { InBoth } from '../console/view/language.js';

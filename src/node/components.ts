@@ -1,6 +1,6 @@
 /**
- * The parts of a node that are made anew whenever its state is: at start, and when a snapshot is installed or a damaged log has been
- * repaired. Each finds the others here, as soon as consensus has started; until then none asks for another one.
+ * The components of a node, which are recreated whenever its state is replaced: at start, when a snapshot is installed, and when a damaged
+ * log has been repaired. They reach each other through this class, but only once consensus has started.
  */
 
 import { Ledger } from '../audit/ledger.js';
@@ -49,11 +49,11 @@ import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
 import type { Spool } from './proposing/spool.js';
 import { Testimony } from './proposing/node-commands.js';
 
-/** What outlives the parts: it is about this node, not about one of its states. */
+/** The context that outlives the components, because it belongs to the node and not to one of its states. */
 export interface Foundation {
   readonly env: Environment;
   readonly options: NodeCoreOptions;
-  /** Names this process. */
+  /** The random id of this process. */
   readonly run: Uint8Array;
   readonly condition: Condition;
   readonly clusterTime: ClusterTime;
@@ -61,27 +61,27 @@ export interface Foundation {
   readonly leapWatch: LeapWatch;
   readonly lastKnown: LastKnown;
   readonly spool: Spool;
-  /** An audit under way goes on with a new state. */
+  /** Outlives the components, so that a running audit continues with a new state. */
   readonly measured: OwnMeasurements;
-  /** Null: this node keeps none. */
+  /** Null if this node stores no documents. */
   readonly documents: Documents | null;
-  /** Those of the present life. */
+  /** Returns the current components. */
   readonly parts: () => Parts;
 }
 
-/** What happens in the parts and concerns the whole node. */
+/** Callbacks for events in the components that concern the whole node. */
 export interface Reactions {
   readonly event: (event: AuthorityEvent, entry: Entry) => void;
   readonly grown: (size: number) => void;
   readonly install: (snapshot: ProvenSnapshot) => void;
 }
 
-/** The state to begin with, as the disk has it. */
+/** The initial state of the components, as loaded from disk. */
 export interface Beginning {
   readonly image: LedgerImage | null;
   readonly origin: LedgerOrigin | null;
   readonly kept: RecordedState | null;
-  /** Not null: the log is damaged and can be repaired in place. */
+  /** Null unless the log is damaged and can be repaired in place. */
   readonly repair: LogRepairDeps | null;
 }
 
@@ -146,7 +146,7 @@ export class Parts {
     node.documents?.restored();
   }
 
-  /** After anything that may have made a next step possible. */
+  /** Called after anything that may have made a next step possible. */
   advance(): void {
     this.outcomes.advance();
     this.issue();
@@ -154,15 +154,12 @@ export class Parts {
     this.holds.advance();
   }
 
-  /**
-   * Until the node has caught up, audits seem to be waiting although the
-   * rest of the log has already confirmed them: they would be voided.
-   */
+  /** Waits until the node has caught up: otherwise audits that later entries have confirmed would look pending, and be voided. */
   issue(): void {
     if (this.caughtUp.isSo) this.issuance.advance();
   }
 
-  /** From here on they ask nothing of the disk and say nothing to anybody. */
+  /** Stops the components: they no longer use the disk or send messages. */
   halt(): void {
     this.catchUp.stop();
     this.publication.stop();
@@ -253,7 +250,7 @@ export class Parts {
     });
   }
 
-  /** This node's tree is not the one that others signed. */
+  /** Reports that this node's tree differs from the one that others signed. */
   #diverged(detail: string): void {
     if (this.#node.condition.note('LEDGER_DIVERGED', detail)) this.testimony.diverged(detail);
   }
@@ -283,7 +280,7 @@ export class Parts {
     );
   }
 
-  /** Told when what is durable has changed, and when the ledger has become complete. */
+  /** Gives Raft the ledger's position. Called when the durable index changes, and when the ledger becomes complete. */
   #tellPosition(): void {
     this.raft.ledgerPosition(logIndex(this.replica.durableIndex), this.catchUp.ledgerComplete);
   }

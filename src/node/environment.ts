@@ -1,9 +1,8 @@
 /**
- * Everything that a whole node needs from the world, injected once. `cmd/taad` gives the real one; the simulator runs
- * whole nodes on a simulated one, under one seed, where the truth about time is known.
+ * Everything that a node needs from its environment, injected once. `cmd/taad` provides the real one; the simulator runs whole nodes on a
+ * simulated one, under one seed, where the true time is known.
  *
- * Nothing here returns a promise: callbacks keep the order of events in the hands of the environment, so that one seed
- * is one world.
+ * Nothing here returns a promise: callbacks let the environment control the order of events, so that a seed determines the whole run.
  */
 
 import type { LedgerStore, WitnessStore } from '../audit/storage.js';
@@ -13,15 +12,15 @@ import type { PeerNetwork } from './peer-network.js';
 import type { ClockReading, MonoNs, Timers } from '../time/types.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 
-/** Records that wait until somebody can commit them. Items come back in the order in which they were appended. */
+/** Stores records that wait until they can be committed. Items are loaded in the order in which they were appended. */
 export interface SpoolStore {
   load(done: (error: Error | null, items?: readonly Uint8Array[]) => void): void;
-  /** `done` when it is synced. */
+  /** `done` runs when the item is synced. */
   append(item: Uint8Array, done: (error: Error | null) => void): void;
   clear(done: (error: Error | null) => void): void;
 }
 
-/** A file that records name only by its hash: it can be erased one day. */
+/** A file that records name only by its hash, so that it can be erased later. */
 export interface Document {
   /** 16 bytes, so that nobody can guess the contents from the hash. */
   readonly salt: Uint8Array;
@@ -31,7 +30,7 @@ export interface Document {
 /** A part of a document, beginning at byte `at`. */
 export interface DocumentPiece {
   readonly salt: Uint8Array;
-  /** Of the whole document, bytes. */
+  /** The size of the whole document, in bytes. */
   readonly size: number;
   readonly at: number;
   readonly bytes: Uint8Array;
@@ -42,14 +41,14 @@ export interface DocumentPiece {
  * (`nameDocument` in src/authority/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
  */
 export interface DocumentStore {
-  /** `done` when it is on disk. One that is there already stays as it is. */
+  /** `done` runs when the document is on disk. An existing document is left unchanged. */
   put(hash: Uint8Array, document: Document, done: (error: Error | null) => void): void;
-  /** Null: this node has no document with this hash. What the disk damaged counts as missing. */
+  /** Yields null if this node has no document with this hash. A damaged file counts as missing. */
   get(hash: Uint8Array, done: (error: Error | null, document?: Document | null) => void): void;
   has(hash: Uint8Array): boolean;
   /** Removes the file, whoever put it there. */
   erase(hash: Uint8Array, done: (error: Error | null) => void): void;
-  /** Goes on with one that comes in pieces. `done` is told how many bytes are on disk: the next piece begins there. */
+  /** Appends a piece to a partial document. `done` receives the number of bytes on disk, where the next piece begins. */
   add(hash: Uint8Array, piece: DocumentPiece, done: (error: Error | null, have?: number) => void): void;
   read(
     hash: Uint8Array,
@@ -57,7 +56,7 @@ export interface DocumentStore {
     length: number,
     done: (error: Error | null, piece?: DocumentPiece | null) => void,
   ): void;
-  /** Removes what was put there long ago and never named. @param isNamed by a record; hexadecimal */
+  /** Removes old documents that no record ever named. @param isNamed whether a record names this hexadecimal hash */
   tidy(isNamed: (hash: string) => boolean, done: (error: Error | null) => void): void;
 }
 
@@ -66,16 +65,16 @@ export interface NodeStorage {
   readonly ledger: LedgerStore;
   readonly witness: WitnessStore;
   readonly spool: SpoolStore;
-  /** The log was found damaged: this node must not take part before it is whole again. Absent: it was found whole. */
+  /** Set if the log was found damaged: this node must not take part until it is repaired. */
   readonly suspect?: SuspectLog | null;
 }
 
 export interface SuspectLog {
   /** What was found and what to do, as sentences; begins with the code. */
   readonly message: string;
-  /** Null: only a node with a new name can take this one's place. */
+  /** Null if the log cannot be repaired: the node must be replaced by one with a new name. */
   readonly repair: {
-    /** Committed entries up to here must be fetched; what the log holds until then is right. */
+    /** Committed entries up to this index must be fetched. The entries that the log still holds are intact. */
     readonly until: number;
     finish(done: (error: Error | null) => void): void;
   } | null;
@@ -85,15 +84,15 @@ export interface SuspectLog {
 export interface NodeSigner {
   /** Issuing key: signs time-audit statements. ECDSA P-256/SHA-256, DER signature. */
   issue(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
-  /** Whether it has the private key to this one, DER SubjectPublicKeyInfo, and signs with it. Absent: it has only one. */
+  /** Whether the signer signs with this key (DER SubjectPublicKeyInfo). Absent if it has only one issuing key. */
   issuesWith?(issuingKey: Uint8Array): boolean;
-  /** Log key: signs checkpoint lines. Ed25519. */
+  /** Log key: cosigns checkpoints. Ed25519. */
   cosign(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
-  /** Log key: signs what the node says in its own name (src/authority/commands/seal.ts). Ed25519. */
+  /** Log key: signs node commands (src/authority/commands/seal.ts). Ed25519. */
   testify(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
 }
 
-/** Something that a person should hear of now: alarms, refusals to serve. The record of it is in the log. */
+/** Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. */
 export interface Notifier {
   notify(notice: {
     readonly severity: 'info' | 'warning' | 'alarm';
@@ -109,18 +108,18 @@ export interface Environment {
   readonly timers: Timers;
   readonly transport: PeerNetwork;
   readonly storage: NodeStorage;
-  /** Absent: this node keeps none, and takes no order that names one. */
+  /** Absent if this node stores no documents. It then accepts no order that names one. */
   readonly documents?: DocumentStore;
   readonly signer: NodeSigner;
   readonly verifier: SignatureVerifier;
   readonly clockReading: () => ClockReading;
-  /** So many rounds among the clocks of the cluster are wanted at once; the reading counts them. */
+  /** Requests this many immediate rounds of comparison with the peers' clocks. The reading counts the finished rounds. */
   readonly requestPeerRounds: (rounds: number) => void;
-  /** An operator's committed release of this node's clock; `number` grows with every one, and each is carried out once. */
+  /** Carries out an operator's committed release of this node's clock. `number` grows with each, so that none is applied twice. */
   readonly releaseClock: (what: ClockRelease, number: number) => void;
   /**
-   * Releases of this node's clock that were on its disk when the process started, in the state or in the log: it may have ended
-   * before the clock knew of them. Before any `releaseClock`.
+   * Passes on the clock releases that were already on disk at start, in the state or in the log: the previous process may have ended before
+   * the clock learned of them. Called before any `releaseClock`.
    */
   readonly releasesOnRecord: (
     releases: readonly { readonly what: ClockRelease; readonly number: number }[],

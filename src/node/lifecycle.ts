@@ -1,6 +1,6 @@
 /**
- * The lives of a node's parts. Each begins with what the disk has. When a snapshot is installed or a damaged log has been repaired, one
- * ends and the next begins; the last one ends with the process.
+ * The lifecycle of a node's components. Each incarnation of them starts from what is on disk. It is replaced by the next one when a
+ * snapshot is installed or a damaged log has been repaired; the last one ends with the process.
  */
 
 import { decodeKept } from '../audit/kept-snapshot.js';
@@ -16,10 +16,10 @@ import type { SettledStorage } from './settled-storage.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
 import type { Upkeep } from './tick.js';
 
-/** Clock words, cosigner repetitions, images, issuance: what must go on even when nothing arrives. */
+/** The interval of the periodic tasks, which run even when no message arrives: clock gossip, cosigning, snapshots, issuance. */
 const TICK = durNs(100n * NS_PER_MS);
 
-/** What goes on from one life to the next, beside the foundation. */
+/** The components that all incarnations share, in addition to the `NodeContext`. */
 export interface Company {
   readonly sessions: Sessions;
   readonly upkeep: Upkeep;
@@ -33,15 +33,15 @@ export class Lives {
   readonly #company: Company;
   readonly #mustEnd: (error: Error) => void;
   #parts: Parts | null = null;
-  /** From the reading of the disk until this node takes part again. */
+  /** True from the start of loading until this node takes part again. */
   #isBeginning = false;
-  /** Asked to stop in that time. */
+  /** The callback of a stop that was requested while the node was starting. */
   #stopLater: (() => void) | null = null;
   #hasFailed = false;
   #suspect: SuspectLog | null;
   #cancelTick: () => void = () => undefined;
 
-  /** @param mustEnd told once of the error after which the process must end */
+  /** @param onFatal called once, with the error after which the process must end */
   constructor(
     node: Foundation,
     storage: SettledStorage,
@@ -57,17 +57,17 @@ export class Lives {
     if (suspect !== null) node.condition.unable = SUSPECT;
   }
 
-  /** Null before the first life. */
+  /** Null before the first start. */
   get parts(): Parts | null {
     return this.#parts;
   }
 
-  /** Somebody can commit what this node proposes, as far as it knows. */
+  /** Whether this node knows a leader that can commit its proposals. */
   get hasLeader(): boolean {
     return !this.#isBeginning && this.#parts !== null && this.#parts.raft.status().leader !== null;
   }
 
-  /** Loads the ledger's image, then consensus; `ready` runs when this node takes part. */
+  /** Loads the ledger snapshot and starts consensus; `ready` runs when this node takes part. */
   begin(ready: () => void): void {
     const { ledger } = this.#storage;
     this.#isBeginning = true;
@@ -83,7 +83,7 @@ export class Lives {
     });
   }
 
-  /** Hands leadership over, ends sessions, writes the last image. */
+  /** Hands leadership over, ends all sessions, and writes a last ledger snapshot. */
   stop(done: () => void): void {
     if (this.#isStopping) return;
     if (this.#isBeginning) {
@@ -107,8 +107,8 @@ export class Lives {
   }
 
   /**
-   * An error after which the process must end, whoever found it. Until it has, this node writes and acknowledges nothing more, and
-   * a stop that was under way does not come to its end: it would pass for a clean one.
+   * Handles a fatal error, wherever it was found. Until the process ends, this node writes and acknowledges nothing more. A stop that was
+   * under way never completes, because it would look like a clean one.
    */
   fail(error: Error): void {
     if (this.#hasFailed) return;
@@ -141,7 +141,7 @@ export class Lives {
     own.restored(parts.authority);
     const { authority, ledger, raft, publication, members } = parts;
     const suspect = this.#suspect;
-    // Up for inspection: it says what is wrong, and neither votes, nor stands, nor acknowledges, nor signs.
+    // A node with a damaged log runs only for inspection: it reports the damage, and does not vote, campaign, acknowledge or sign.
     if (suspect !== null) publication.stop();
     publication.start(ledger.size - authority.uncovered(), () => {
       if (suspect !== null) {
@@ -177,22 +177,22 @@ export class Lives {
   }
 
   #tick(): void {
-    // Armed first: something below may end this node or restart its parts, and that cancels the timer.
+    // Arm the timer first: the calls below may stop this node or restart its components, which cancels the timer.
     this.#cancelTick = this.#node.env.timers.after(TICK, () => this.#tick());
     this.#company.upkeep.look();
     this.#node.parts().advance();
   }
 
   /**
-   * A snapshot takes the place of what this node had applied. A crash before its write is durable leaves the node as it
-   * was; after it, the next start begins the log behind it (`installed` of src/raft/driver-api.ts).
+   * Replaces the applied state by a snapshot. A crash before the write is durable leaves the node as it was; after that, the next start
+   * begins the log after the snapshot (`installed` in src/raft/driver-api.ts).
    */
   #install(snapshot: ProvenSnapshot): void {
     if (this.#isStopping) return;
     const { catchUp, proposals, replica } = this.#node.parts();
     this.#isBeginning = true;
     this.#halt();
-    // Before their proposals are answered: each would be told that there is no quorum, and make room for one that waits.
+    // End the sessions before their proposals fail: each would be told that there is no quorum, and admit a waiting client.
     this.#company.sessions.endAll(INSTALLING);
     proposals.stop();
     const orFail =
@@ -201,7 +201,7 @@ export class Lives {
         if (error === null) next();
         else this.fail(error);
       };
-    // What the ledger holds is not fetched again: all of it is durable before the snapshot is there.
+    // The ledger's records are not fetched again, so they must all be durable before the snapshot is written.
     this.#storage.whenSettled(() =>
       replica.close(
         orFail(() =>
@@ -230,7 +230,7 @@ export class Lives {
     };
   }
 
-  /** The log is whole again: the node begins a new life, in which it takes part. */
+  /** Restarts the components after the log has been repaired, so that the node takes part again. */
   #repaired(): void {
     if (this.#isStopping) return;
     const { condition, env, parts } = this.#node;

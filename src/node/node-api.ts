@@ -1,7 +1,4 @@
-/**
- * What a whole node is made with, and what may be watched of it: the interface between src/node and its host, be
- * that the real one or the simulator.
- */
+/** The interface between src/node and its host, real or simulated: the options of a node, and the hooks that observe it. */
 
 import type { TreeHead } from '../audit/types.js';
 import type { AuthorityEvent } from '../authority/api.js';
@@ -15,19 +12,16 @@ import type { Genesis } from '../verify/genesis.js';
 import type { SessionRequest } from '../wire/messages.js';
 import type { Environment } from './environment.js';
 
-/**
- * What an observer may watch. The simulator checks its invariants here; tests that bring a bug back replace a part.
- * Nothing that ships passes any of these but `fatal`.
- */
+/** Hooks that observe a node. The simulator checks its invariants here, and tests that reintroduce a bug replace a component. */
 export interface NodeCoreHooks {
   readonly applied?: (entry: Entry) => void;
   readonly boundary?: (head: TreeHead) => void;
   readonly event?: (event: AuthorityEvent, entry: Entry) => void;
   readonly role?: (role: string, term: number) => void;
-  /** A step of the pipeline is about to be made by this node. */
+  /** Called before this node takes a step of the issuance pipeline. */
   readonly step?: (kind: string, audit: Audit) => void;
   readonly published?: (size: number) => void;
-  /** This node was taken out of the cluster: what is left to do is to stop. */
+  /** Called when this node has been removed from the cluster. The host should stop it. */
   readonly removed?: (detail: string) => void;
   readonly fatal: (error: Error) => void;
 }
@@ -46,13 +40,13 @@ export interface NodeCoreOptions {
   readonly environment: Environment;
   readonly genesis: Genesis;
   readonly node: string;
-  /** Of the data directory; 16 bytes. */
+  /** The id of the data directory; 16 bytes. */
   readonly incarnation: Uint8Array;
   readonly timing: TimingProfile;
   /** Seeds the election jitter. */
   readonly seed: number;
   readonly version: string;
-  /** How the last process on this data directory ended, as a text; null if nobody knows. */
+  /** How the last process on this data directory ended, as text; null if unknown. */
   readonly lastEnd?: string | null;
   readonly statements: StatementCodec;
   readonly limits?: RaftLimits;
@@ -60,16 +54,16 @@ export interface NodeCoreOptions {
   readonly ledgerSync?: DurNs;
   /** Bytes a second that are pulled from peers to catch up. */
   readonly pullRate?: number;
-  /** What subscribers read: the list of leap seconds for times, and whom they ask. */
+  /** For notices to subscribers: the leap-second table with which times are formatted, and the operator's contact. */
   readonly notices?: { readonly leapTable: () => LeapTable; readonly contact: string | null };
   readonly observer?: Observer;
   readonly hooks: NodeCoreHooks;
 }
 
-/** A client as the TLS handshake proved it. */
+/** A client, as authenticated by the TLS handshake. */
 export interface SessionCaller {
   readonly identity: string;
-  /** Of the key that it proved to hold. */
+  /** The public key that the client proved to hold, as DER SubjectPublicKeyInfo. */
   readonly spki: Uint8Array;
   /** Remote address and port. */
   readonly address: string;

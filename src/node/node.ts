@@ -1,10 +1,10 @@
 /**
- * One whole node on an Environment: what its host may ask of it and tell it. It is composed in ./components.ts, begins and ends in
- * ./lifecycle.ts, and sees to itself in ./tick.ts. The same code runs in production and in the simulator.
+ * A complete node on an `Environment`, and the API that its host calls. It is composed in ./components.ts, started and stopped in
+ * ./lifecycle.ts, and runs its periodic tasks in ./tick.ts. The same code runs in production and in the simulator.
  *
- *   consensus ──entries──► replica ──records──► tree ──boundaries──► publication ──published──► outcomes
+ *    consensus ──entries──► replica ──records──► tree ──boundaries──► publication ──published──► outcomes
  *       ▲                     └──events──► issuance, sessions, proposals
- *       └──commands── testimony (measurements, clock, sessions), signed commands of people
+ *       └──commands── node commands (measurements, clock, sessions), signed orders of people
  */
 
 import type { Ledger } from '../audit/ledger.js';
@@ -47,7 +47,7 @@ export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './
 
 export class NodeCore {
   readonly options: NodeCoreOptions;
-  /** What subscribers read. */
+  /** Renders notices for subscribers. */
   readonly letters: Letters;
   readonly #node: Foundation;
   readonly #upkeep: Upkeep;
@@ -138,12 +138,12 @@ export class NodeCore {
     this.#lives.begin(ready);
   }
 
-  /** Hands leadership over, ends sessions, writes the last image. */
+  /** Hands leadership over, ends all sessions, and writes a last ledger snapshot. */
   stop(done: () => void): void {
     this.#lives.stop(done);
   }
 
-  /** An error after which the process must end, whoever found it. */
+  /** Reports a fatal error, after which the process must end. */
   fail(error: Error): void {
     this.#lives.fail(error);
   }
@@ -176,12 +176,12 @@ export class NodeCore {
     return this.#running.testimony;
   }
 
-  /** As the applied state says; empty while this node does not find itself among the members. */
+  /** This node's site according to the applied state; empty while it is not a member. */
   get site(): string {
     return this.authority.member(this.options.node)?.site ?? '';
   }
 
-  /** Null: this node keeps none. */
+  /** Null if this node stores no documents. */
   get documents(): Documents | null {
     return this.#node.documents;
   }
@@ -198,7 +198,7 @@ export class NodeCore {
     return this.#sessions.count;
   }
 
-  /** Clients that are on their way in, wait for that, or were told to come back later. */
+  /** The numbers of clients that are being admitted, are queued, or were told to come back later. */
   get arrivals(): ArrivalCounts {
     return this.#sessions.arrivals;
   }
@@ -208,29 +208,29 @@ export class NodeCore {
     return this.#running.replica.appliedTime;
   }
 
-  /** Reasons of the closed list for which this node does not do all of its work; empty when it does. */
+  /** The reason codes for which this node does not do all of its work; empty if it is healthy. */
   impairments(): readonly string[] {
     return impairmentsOf(this.#node);
   }
 
-  /** What was found and what to do about it, a sentence an impairment that has one. */
+  /** What was found and what to do about it: one sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
     return impairmentDetailsOf(this.#node);
   }
 
-  /** A person read what the log holds of others. */
+  /** Records that a person read log records about others. */
   logRead(reader: Omit<Denial, 'reason'>): void {
     this.#upkeep.logRead(reader);
   }
 
-  /** Somebody was refused. */
+  /** Records that a caller was refused. */
   denied(denial: Denial): void {
     this.#upkeep.denied(denial);
   }
 
   /**
-   * Asked at the start of every call; null admits. While this node is behind, a client that it does
-   * not know may have been registered since: it is sent elsewhere, and not put on record as refused.
+   * Called at the start of every RPC; null admits the caller. While this node is behind, an unknown client may have been registered since,
+   * so it is sent to another node and not recorded as refused.
    */
   admission(caller: AdmittedCaller, acts = false): Refusal | null {
     const refused = admission(this.authority, caller, acts);
@@ -252,13 +252,13 @@ export class NodeCore {
     return this.#sessions.isConnected(device);
   }
 
-  /** Quorum is there as far as this node can tell: it leads and is followed, or hears a leader. */
+  /** Whether there is a quorum as far as this node can tell: it leads and is followed, or hears a leader. */
   certified(): boolean {
     const status = this.#running.raft.status();
     return status.leader !== null && !this.#node.condition.diverged;
   }
 
-  /** Also whether it measures at all: a client that stayed with a witness or a standby would never get a certificate. */
+  /** Like `certified`, for full members only: a client that stayed with a witness or a standby would never get a certificate. */
   canCertify(): boolean {
     return this.certified() && measures(this.#node);
   }
@@ -277,7 +277,7 @@ export class NodeCore {
     return this.#sessions.open(caller, send, end);
   }
 
-  /** Commits a person's signed command; `done` once, when applied here, refused, or given up. */
+  /** Commits a person's signed command. `done` runs once: when it is applied here, is refused, or times out. */
   submitSigned(command: SignedCommandSubmission, done: (result: CommandResult) => void): void {
     if (this.authority.approvesEndedOrder(command.statement)) {
       done(ENDED_BY_RECOVERY);
@@ -292,17 +292,17 @@ export class NodeCore {
     });
   }
 
-  /** The clock has a new sample or has heard its peers: what waited to be confirmed goes on at once. */
+  /** Called when the clock has a new sample or peer round, so that audits waiting for confirmation continue at once. */
   clockLooked(): void {
     this.#lives.parts?.issue();
   }
 
-  /** The clock tells of a change of its state. */
+  /** Called when the clock reports a change of its state. */
   clockChanged(change: ClockChange): void {
     this.#upkeep.clockChanged(change);
   }
 
-  /** Check word of the list that this node's clock uses; told by the host at start and at every change. */
+  /** Sets the check word of the leap-second list that the clock uses. The host calls it at start and at every change. */
   useLeapTable(hash: string): void {
     this.#node.leapWatch.use(hash);
   }

@@ -1,6 +1,6 @@
 /**
- * What the log says about this node itself: its start, its audits and the releases of its clock. Some of it was there when the process
- * started, and was seen to by the one before.
+ * Handles the log's events about this node itself: its start, its audits and the releases of its clock. Events that were in the log at
+ * start have been handled by the previous process.
  */
 
 import type { Authority, AuthorityEvent } from '../authority/api.js';
@@ -18,14 +18,14 @@ export class OwnEvents {
   readonly outcomes = { certified: 0, failed: 0, inconclusive: 0, voided: 0 };
   /** Where this node's log ended when the process started; null before it takes part. */
   #logAtStart: number | null = null;
-  /** The start of this process is on record. */
+  /** Whether the start of this process has been recorded. */
   #isAnnounced = false;
 
   constructor(node: Foundation) {
     this.#node = node;
   }
 
-  /** Entries that a snapshot stands for are never applied here: a release among them is known by the state alone. */
+  /** Entries that a snapshot covers are never applied here, so clock releases among them are taken from the state. */
   restored(authority: Authority): void {
     const { env, options } = this.#node;
     const releases = authority
@@ -36,7 +36,7 @@ export class OwnEvents {
     else for (const { what, number } of releases) env.releaseClock(what, number);
   }
 
-  /** This node takes part. */
+  /** Called when this node begins to take part in consensus. */
   joined(parts: Parts): void {
     this.#logAtStart ??= parts.raft.status().lastIndex;
     this.#announce(parts);
@@ -47,7 +47,7 @@ export class OwnEvents {
     const isNew = this.#logAtStart !== null && index > this.#logAtStart;
     if (event.kind === 'clockReleased' && event.node === options.node) {
       const { what, leaf: number } = event;
-      // It may be older than this latch, of which a clock without a memory knows nothing.
+      // A release from before this start may be older than the clock's current latch, which a clock without stored state cannot tell.
       if (isNew) env.releaseClock(what, number);
       else env.releasesOnRecord([{ what, number }]);
     }

@@ -1,21 +1,21 @@
-/** The one network between nodes, shared by three rooms: each message goes to the room whose kind it carries. */
+/** Demultiplexes the peer network, which several modules share: each message goes to the module that its kind names. */
 
 import type { PeerTransport } from '../raft/transport.js';
 import { nodeId } from '../raft/types.js';
 import type { PeerNetwork } from './peer-network.js';
 
 export interface OtherMessages {
-  /** Checkpoint lines, for the cosigner. */
+  /** Cosignatures, for the cosigner. */
   readonly checkpoint: (from: string, bytes: Uint8Array) => void;
-  /** A peer's word about the time, for cluster time. */
+  /** Clock gossip, for cluster time. */
   readonly clock: (from: string, bytes: Uint8Array) => void;
-  /** Snapshots and what they leave out, asked for and given. */
+  /** Requests and answers about snapshots and the records that they leave out. */
   readonly snapshot: (from: string, bytes: Uint8Array) => void;
-  /** A connection broke, of which consensus is told as well. */
+  /** Called when a connection breaks. Raft is notified as well. */
   readonly lost: (peer: string) => void;
 }
 
-/** Consensus's share of the network; what is not consensus's goes to `others`. */
+/** Raft's view of the network. All other messages go to `others`. */
 export function raftTransport(network: PeerNetwork, others: OtherMessages): PeerTransport {
   return {
     send: (to, lane, bytes) => network.send(to, lane, 'raft', bytes),
@@ -32,7 +32,7 @@ export function raftTransport(network: PeerNetwork, others: OtherMessages): Peer
             others.clock(from, bytes);
             break;
           case 'clockKeys':
-            // The host's: it takes them out before they come here.
+            // The host consumes these messages before they arrive here.
             break;
           case 'snapshot':
             others.snapshot(from, bytes);

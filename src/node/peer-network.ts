@@ -9,9 +9,9 @@ import type { PeerMessage } from '../wire/peer-message.js';
 export type PeerLane = 'control' | 'append' | 'bulk';
 
 /**
- * `raft` and `checkpoint` belong to those rooms; `clock` is a node's own reading, see src/node/cluster-time/cluster-time.ts; `clockKeys`
- * is for the keys of the clock datagrams, see src/host/timekeeping/peers.ts; `snapshot` is what a node left behind asks for, see
- * src/node/catch-up/snapshot-messages.ts. Histories of the members are the network's own: they come by `onHistory`.
+ * `raft` is for consensus and `checkpoint` for the cosigner; `clock` is clock gossip, see src/node/cluster-time/cluster-time.ts;
+ * `clockKeys` is for the keys of the clock datagrams, see src/host/timekeeping/peers.ts; `snapshot` is for lagging nodes, see
+ * src/node/catch-up/snapshot-messages.ts. The network handles membership histories itself, and delivers them by `onHistory`.
  */
 export type PeerMessageKind = Exclude<PeerMessage['kind'], 'members'>;
 
@@ -27,7 +27,7 @@ export interface PeerNetwork {
   onPeerLost(handler: (peer: string) => void): void;
   /** Sets who may connect and who is dialled. Until the first call, these are the nodes in the configuration. */
   setDirectory(directory: PeerDirectory): void;
-  /** A peer refused this node for a reason of the closed list. */
+  /** The handler is called with the reason code when a peer refuses this node. */
   onRefused(handler: (peer: string, reason: string) => void): void;
   /**
    * A peer presented the signed history of the members, which this node has to verify. It comes from a peer that this node does not

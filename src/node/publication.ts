@@ -1,6 +1,6 @@
 /**
- * Runs the cosigner: its witness states to the disk, its lines to the peers, published checkpoints to whoever waits. The
- * rules are the cosigner's (src/audit/cosigner.ts); here are only their effects.
+ * Drives the cosigner: writes its witness states to disk, sends its cosignatures to the peers, and passes published checkpoints to waiting
+ * callers. The rules are in src/audit/cosigner.ts; this file only carries out its effects.
  */
 
 import { Cosigner } from '../audit/cosigner.js';
@@ -25,9 +25,9 @@ export interface PublicationListener {
   readonly complete: () => boolean;
 }
 
-/** Who signs and who is told, as the applied state says. */
+/** The signers and recipients of checkpoints, according to the applied state. */
 export interface PublicationMembers {
-  /** Whose lines publish a checkpoint of this size. */
+  /** The policy that says whose cosignatures publish a checkpoint of this size. */
   readonly policyAt: (size: number) => CheckpointPolicy;
   /** Names of all members, in force or ordered. */
   readonly names: () => readonly string[];
@@ -82,7 +82,7 @@ export class Publication {
         }
         this.#ledger.headAt(boundary, (unreadable, head) => {
           if (unreadable !== null && !this.#listener.complete()) {
-            // The next boundary will do.
+            // The tree is still being filled: start without a boundary, and use the next one.
             this.#open(state ?? null, note ?? null, null);
             ready();
             return;
@@ -127,11 +127,11 @@ export class Publication {
   /** The tree reached a point that every node reaches, after the same entry. */
   boundary(head: TreeHead): void {
     this.#step({ kind: 'boundary', head });
-    // Whoever waits may wait for a record that has only just come.
+    // A caller may be waiting for a record that has only just been appended.
     if (this.#waiting.size > 0) this.wanted();
   }
 
-  /** Somebody waits for the records that the tree has now. */
+  /** Requests a checkpoint that covers all current records. */
   wanted(): void {
     this.#step({ kind: 'wanted' });
   }
@@ -236,7 +236,7 @@ export class Publication {
     for (const waiting of ready) waiting.done(size, note);
   }
 
-  /** POSIX seconds for a time-stamped line; null while the clock is not within policy. */
+  /** POSIX seconds for a time-stamped cosignature; null while the clock is not within policy. */
   #seconds(): number | null {
     const reading: ClockReading = this.#env.clockReading();
     if (reading.state !== 'synchronised' && reading.state !== 'holdover') return null;

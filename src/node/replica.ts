@@ -1,6 +1,6 @@
 /**
- * Apply: committed entries through the state machine into the tree. Everything here is a function of the log, so a
- * crash costs nothing but the replay from the last image that reached the disk.
+ * Applies committed entries to the state machine and appends their records to the tree. Everything here is a function of the log, so a
+ * crash costs only the replay from the last ledger snapshot that reached the disk.
  *
  * Only this file appends to the ledger and writes the ledger's database.
  */
@@ -16,13 +16,13 @@ import { encodeKept, type RecordedState } from '../audit/kept-snapshot.js';
 import type { DurNs, MonoNs, Timers } from '../time/types.js';
 import { NS_PER_S, clamp, durNs } from '../time/types.js';
 
-/** An image is due after this many entries, or after a second, whichever comes first … */
+/** A ledger snapshot is due after this many entries, or after a second, whichever comes first. */
 const ENTRIES_PER_IMAGE = 4096;
 const IMAGE_INTERVAL = NS_PER_S;
-/** … but writing images may not take more than a twentieth of the time, nor more than a megabyte a second of the disk's life. */
+/** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
 const IMAGE_COST_FACTOR = 20n;
 const IMAGE_NS_PER_BYTE = 1_000n;
-/** One moment of a slow disk must not put off the next image, and with it the trimming of the log, for long. */
+/** One slow write must not delay the next snapshot, and with it the trimming of the log, for long. */
 const LONGEST_IMAGE_INTERVAL = 60n * NS_PER_S;
 
 /** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
@@ -53,20 +53,20 @@ export class Replica {
   #appliedIndex: number;
   #appliedTime: bigint;
   #appliedBytes = 0;
-  /** Term of the last applied entry; null until one was applied in this life. */
+  /** The term of the last applied entry; null until this replica has applied one. */
   #appliedTerm: number | null = null;
   #bodies: DetachedBody[] = [];
   #checkpoints: { size: number; note: Uint8Array }[] = [];
   #imageAt: number;
-  /** When the next image may be written; null while one is. */
+  /** When the next snapshot may be written; null while one is being written. */
   #imageDue: bigint | null;
   readonly #syncInterval: DurNs;
   #syncing = false;
-  /** The last entry of the snapshot for others that was written last, and a newer one that is to be written. */
+  /** The last entry of the stored snapshot for lagging peers. `#toKeep` is a newer one that waits to be written. */
   #keptIndex: number;
   #toKeep: { readonly index: number; readonly encoded: Uint8Array } | null = null;
   #keptSynced: number;
-  /** What a crash of the machine may have left unsynced is synced by the first tick. */
+  /** Starts at 0, so that the first tick syncs whatever a crash may have left unsynced. */
   #syncedIndex = 0;
   #syncDue = 0n;
 
@@ -107,7 +107,7 @@ export class Replica {
     return Math.min(this.#syncedIndex, this.#keptSynced);
   }
 
-  /** Payload bytes of the entries applied in this life. */
+  /** Payload bytes of the entries that this replica has applied. */
   get appliedBytes(): number {
     return this.#appliedBytes;
   }
@@ -124,25 +124,24 @@ export class Replica {
     this.#writeSoon();
   }
 
-  /** A checkpoint was published: kept beside the tree, so that a restart has something to prove against. */
+  /** Stores a published checkpoint beside the tree, so that proofs can be made right after a restart. */
   keepCheckpoint(size: number, note: Uint8Array): void {
     this.#checkpoints.push({ size, note });
     this.#write(false);
   }
 
   /**
-   * A published checkpoint proves this snapshot: kept, so that a restart still has something for those left behind. It is
-   * written with the next image, whose tree holds the leaves of that checkpoint: a node that can commit nothing alone
-   * proves it from what it has on disk.
+   * Stores a snapshot that a published checkpoint proves, so that lagging peers can be served after a restart. It is written with the next
+   * ledger snapshot, whose tree holds the leaves of that checkpoint: a node without a quorum can then prove it from its disk alone.
    */
   keepSnapshot(snapshot: RecordedState): void {
     const { index } = snapshot;
-    // Encoded now: a large one together with the image would keep others waiting for the sum of both.
+    // Encode it now: encoding a large one together with the ledger snapshot would block the thread for the sum of both.
     if (index > (this.#toKeep?.index ?? this.#keptIndex))
       this.#toKeep = { index, encoded: encodeKept(snapshot) };
   }
 
-  /** With an image, so that the ledger has the record that says why they are missing. */
+  /** Deletes bodies. A snapshot is written first, so that the ledger holds the record that says why they are missing. */
   erase(erased: readonly Uint8Array[]): void {
     this.#write(true);
     this.#store.write({ bundles: [], tiles: [], bodies: [], checkpoints: [], erased }, (error) => {
@@ -150,21 +149,21 @@ export class Replica {
     });
   }
 
-  /** Called now and then: an image for a log that went quiet. */
+  /** Called periodically: writes a snapshot even if no more entries arrive, and syncs. */
   tick(): void {
     const news = this.#appliedIndex > this.#imageAt || this.#toKeep !== null;
     if (news && this.#mayWriteImage()) this.#write(true);
     this.#sync();
   }
 
-  /** The last write, with its image, synced: a clean stop starts without a replay, and what a snapshot builds on is there. */
+  /** Writes and syncs a last snapshot, so that the next start needs no replay, and an installed snapshot has a durable base. */
   close(done: (error: Error | null) => void): void {
     this.#cancelWrite?.();
     this.#write(true);
     this.#store.sync(done);
   }
 
-  /** Images are written in order: once synced, everything up to the last one is durable. */
+  /** Writes are ordered, so after a sync everything up to the last snapshot is durable. */
   #sync(): void {
     const covered = this.#imageAt;
     const kept = this.#keptIndex;
@@ -224,7 +223,7 @@ export class Replica {
     return this.#imageDue !== null && this.#mono() >= this.#imageDue;
   }
 
-  /** After the answers have left: hashing what was applied and handing it to the disk takes as long as applying it. */
+  /** Writes after the replies have been sent: hashing the new leaves and handing them to the disk takes as long as applying them. */
   #writeSoon(): void {
     this.#cancelWrite ??= this.#timers.after(durNs(0n), () => {
       this.#cancelWrite = null;

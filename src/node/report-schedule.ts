@@ -1,7 +1,7 @@
 /**
- * Which reports are to be made or confirmed, and whose turn it is. Every node finds the same from the replicated state, so that nobody
- * has to be asked: for each report the nodes stand in an order of their own, and the next one begins when those before it had time
- * enough. Two that begin at once do no harm, for apply takes one.
+ * Schedules the making and confirming of monthly reports. Every node derives the same schedule from the replicated state, so no
+ * coordination is needed: each report has its own order of nodes, and the next node begins when those before it have had enough time. If
+ * two begin at once, apply accepts only one.
  */
 
 import {
@@ -20,11 +20,11 @@ import { NS_PER_S, taiNs, type TaiNs, MINUTE } from '../time/types.js';
 const AFTER_MIDNIGHT = 30n;
 /** How long one node is waited for before the next one begins. */
 const TURN = 10n * MINUTE;
-/** Files are often imported one after the other, and one correction should say it all. */
+/** A correction waits this long: files are often imported one after the other, and one correction should cover them all. */
 const SETTLE = 10n * MINUTE;
-/** Others may still confirm what one node disputes. */
+/** A disputed report is made again only after this long, because other nodes may still confirm it. */
 const DISPUTE = 60n * MINUTE;
-/** How many months are made up for: after an outage, or when the cluster has just learned to make reports. */
+/** How many missed months get a report, after an outage or an upgrade to a version that makes reports. */
 const MISSED = 3;
 
 export interface ReportTask {
@@ -32,11 +32,11 @@ export interface ReportTask {
   readonly subscriber: string;
   readonly month: Month;
   readonly number: number;
-  /** To confirm a report: the log that it was derived from. To make one: the log must hold more than that. */
+  /** To confirm a report: the size of the log that it was derived from. To make one: a size that the log must exceed. */
   readonly size: number;
-  /** Since when it is to be done. */
+  /** When the task became due. */
   readonly since: TaiNs;
-  /** Who can do it. */
+  /** The nodes that may carry out the task. */
   readonly nodes: readonly string[];
 }
 
@@ -46,13 +46,13 @@ export interface ReportSituation {
   readonly members: readonly { readonly id: string; readonly site: string }[];
   /** Day of the following month on which reports are made. */
   readonly reportDay: number;
-  /** When the cluster was. */
+  /** When the cluster was created. */
   readonly born: TaiNs;
   readonly now: TaiNs;
   readonly taiMinusUtc: number;
 }
 
-/** What is to be done now, the oldest first. */
+/** The tasks that are due now, oldest first. */
 export function reportTasks(situation: ReportSituation): readonly ReportTask[] {
   const tasks = [...firstReports(situation), ...onRecord(situation)];
   return tasks
@@ -107,7 +107,7 @@ function onRecord({ reports, members, now }: ReportSituation): readonly ReportTa
   });
 }
 
-/** Since when something is on record that this report does not say; null if nothing is. */
+/** When the newest record that this report does not cover was made; null if there is none. */
 function laterSince({ later }: ReportsState, { subscriber, month, size }: ReportOnRecord): TaiNs | null {
   const facts = [subscriber, ''].flatMap((concerned) => {
     const fact = later.get(reportKey({ subscriber: concerned, month }));
@@ -116,7 +116,7 @@ function laterSince({ later }: ReportsState, { subscriber, month, size }: Report
   return facts.reduce<TaiNs | null>((last, at) => (last === null || at > last ? at : last), null);
 }
 
-/** Whether this node does it, at this time. */
+/** Whether this node's time slot for the task has begun. */
 export function isTurnOf(node: string, task: ReportTask, now: TaiNs): boolean {
   const order = task.nodes
     .map((id) => ({

@@ -1,17 +1,16 @@
 /**
- * A node's storage that counts outstanding operations, and that can be shut. Before a node restarts
- * its parts, to install a snapshot or after its log was repaired, it waits until everything that the
- * old parts asked of the disk has completed: nothing of theirs may take effect later. After a failure
- * the storage is shut: nothing more is written, and no completion arrives that could be acknowledged.
+ * Wraps a node's storage to count outstanding operations, and to shut it. Before a node restarts its components, to install a snapshot or
+ * after a log repair, it waits until all operations of the old components have completed: none may take effect later. After a failure the
+ * storage is shut: nothing more is written, and no completion arrives that could be acknowledged.
  */
 
 import type { FormerLedger } from '../audit/storage.js';
 import type { NodeStorage } from './environment.js';
 
 export interface SettledStorage extends NodeStorage {
-  /** Runs once when nothing is outstanding, at once if nothing is. Whoever asks has seen to it that nothing new begins. */
+  /** Calls `done` once no operation is outstanding, perhaps at once. The caller must ensure that no new one begins. */
   whenSettled(done: () => void): void;
-  /** From now on nothing reaches the disk, and nobody hears of what is under way. */
+  /** From now on nothing reaches the disk, and outstanding operations never call back. */
   shut(): void;
 }
 
@@ -34,7 +33,7 @@ export function settledStorage({ log, ledger, witness, spool }: NodeStorage): Se
       for (const one of ready) one();
     });
   };
-  // From the moment at which it is left another ledger counts: no part may have begun with the one before. Its removal concerns none.
+  // `leave` is counted, because it switches ledgers: no new component may start on the old one. `remove` concerns no component.
   const settledFormer = (former: FormerLedger): FormerLedger => ({
     size: former.size,
     remedy: former.remedy,
@@ -73,7 +72,7 @@ export function settledStorage({ log, ledger, witness, spool }: NodeStorage): Se
       load: (done) => ask(done, (told) => witness.load(told)),
       save: (state, done) => ask(done, (told) => witness.save(state, told)),
     },
-    // Not of the parts: it goes on while they are made anew.
+    // Not counted: the spool outlives the components, and keeps working while they are recreated.
     spool: {
       load: (done) => spool.load(done),
       append: (item, done) => {

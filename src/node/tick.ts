@@ -1,6 +1,6 @@
 /**
- * What a node sees to at every tick, also when nothing arrives: that changes of its clock are on record, that the peers hear of its
- * time, that a leader without a time hands over, that checkpoints appear, and that what waits is committed.
+ * The periodic tasks of a node, which run at every tick even when no message arrives: recording changes of the clock, clock gossip, handing
+ * over when the leader's clock is not trusted, publishing checkpoints, and committing spooled records.
  */
 
 import { isServing } from '../clock/core/peer-relation.js';
@@ -23,7 +23,7 @@ export class Upkeep {
   readonly #publicationWatch = new PublicationWatch();
   readonly #owedEntry = new OwedEntry();
   readonly #denials: Denials;
-  /** Counted in the same way. */
+  /** Reads of the log, which are summarised in the same way as denials. */
   readonly #readings: Denials;
   readonly #formerRemoval: FormerRemoval;
   #hasBeenReady = false;
@@ -42,17 +42,17 @@ export class Upkeep {
     this.#formerRemoval = new FormerRemoval(env.storage.ledger, env.notifier);
   }
 
-  /** Somebody was refused. */
+  /** Records that a caller was refused. */
   denied(denial: Denial): void {
     this.#denials.happened(denial);
   }
 
-  /** A person read what the log holds of others. */
+  /** Records that a person read log records about others. */
   logRead(reader: Omit<Denial, 'reason'>): void {
     this.#readings.happened({ ...reader, reason: '' });
   }
 
-  /** The clock tells of a change of its state. */
+  /** Called when the clock reports a change of its state. */
   clockChanged(change: ClockChange): void {
     const { env, parts } = this.#node;
     this.#clockWatch.changed(change, env.clockReading(), parts().testimony);
@@ -95,7 +95,7 @@ export class Upkeep {
     this.#tellReady();
   }
 
-  /** Told once: whatever keeps the node from its work later has an alarm of its own. */
+  /** Logged only once: every later impairment has an alarm of its own. */
   #tellReady(): void {
     const { env, options } = this.#node;
     if (this.#hasBeenReady || impairmentsOf(this.#node).length > 0) return;
@@ -117,7 +117,7 @@ export class Upkeep {
     const { env, condition, parts } = this.#node;
     const { publication, ledger, authority, raft } = parts();
     const { publishedSize } = publication;
-    // Without a leader nothing is due; that has a reason of its own.
+    // Without a leader nothing is due; that is reported as an impairment of its own.
     const due = raft.status().leader === null ? publishedSize : ledger.size - authority.uncovered();
     if (!this.#publicationWatch.isStalled(due, publishedSize, env.mono())) {
       condition.clear('NOT_PUBLISHED');

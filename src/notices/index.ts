@@ -1,4 +1,4 @@
-/** Notices as subscribers read them. */
+/** Renders notices as messages for subscribers. */
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
@@ -13,7 +13,7 @@ export const builtinText = (kind: NoticeKind, language: Language): string =>
 
 const parsed = new Map<string, Template>();
 
-/** @param own the text that an operator has given; null: the built-in one */
+/** @param own the operator's template; null for the built-in one */
 export function messageOf(kind: NoticeKind, language: Language, own: string | null, values: Values): Message {
   const text = own ?? builtinText(kind, language);
   const key = `${kind}\n${text}`;
@@ -22,7 +22,7 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
   return fill(template, values);
 }
 
-/** Above the text of an e-mail that lacks some of its files. */
+/** The line above the text of an e-mail to which some files could not be attached. */
 export const withoutFiles = (names: readonly string[], language: Language): string =>
   language === 'ja'
     ? `次のファイルは、このメールに添付できませんでした。taactl report get で取得するか、お問い合わせください：${names.join('、')}`

@@ -1,6 +1,6 @@
 /**
- * Templates: the first line is the subject, the rest the text. `{name}` stands for a value. A line that mentions a value which this notice
- * does not have is left out, and two braces stand for one.
+ * Parses and fills notice templates. The first line is the subject, and the rest is the text. `{name}` stands for a value, and a doubled
+ * brace for the brace itself. A line is left out if the notice lacks one of its values.
  */
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
@@ -59,7 +59,7 @@ export function fill(template: Template, values: Values): Message {
   const [subject = ''] = lines;
   const text = lines.slice(1).filter((line) => line !== null);
   return {
-    // Lines end here at the latest, whatever a name holds.
+    // The subject must be a single line, whatever the values contain.
     subject: oneLine(subject ?? '')
       .slice(0, MAX_SUBJECT)
       .replace(/\p{Surrogate}$/u, ''),
@@ -80,9 +80,9 @@ function lineOf(parts: readonly Part[], values: Values): string | null {
   return line;
 }
 
-/** Text from outside as part of one line. */
+/** Sanitises untrusted text for use within one line. */
 export const oneLine = (text: string): string => safeText(text).trim();
 
-/** Text from outside that may have several lines. */
+/** Sanitises untrusted text that may have several lines. */
 export const severalLines = (text: string): string =>
   safeLines(text).split('\n').map(oneLine).join('\n').trim();

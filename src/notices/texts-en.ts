@@ -1,4 +1,4 @@
-/** What subscribers read in English, unless an operator has given another text. ./template.ts says how it is written. */
+/** The built-in English templates, which operators can replace. ./template.ts describes the syntax. */
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 

@@ -1,4 +1,4 @@
-/** A notice, as its record has it, in words and numbers that its reader knows. */
+/** Converts the facts in a notice's record into readable values in the recipient's language. */
 
 import { causeTitle } from '../authority/concerns/titles.js';
 import { noticeKinds, type NoticeFacts, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
@@ -13,12 +13,12 @@ import type { Values } from './variables.js';
 import type { Language } from '../base/language.js';
 import { commonOf, recordAs } from '../authority/records/index.js';
 
-/** A notice with what lies behind it. */
+/** A decoded `notice` record. */
 export interface NoticeRecord {
   readonly leaf: number;
   readonly kind: NoticeKind;
   readonly about: number;
-  /** When it happened, as far as the log knows. */
+  /** The cluster time of the record, TAI ns. */
   readonly time: bigint;
   readonly facts: CborMap;
 }
@@ -38,11 +38,11 @@ export function noticeIn(leaf: number, record: CborMap): NoticeRecord | null {
 export interface Reader {
   readonly language: Language;
   readonly leapTable: LeapTable;
-  /** How the subscriber calls a device; undefined if nobody knows it any more. */
+  /** The subscriber's name for a device; undefined if it is no longer known. */
   readonly nameOf: (device: string) => string | undefined;
 }
 
-/** @param behind the record that the notice is about */
+/** @param cause the record that the notice is about */
 export function valuesOf(
   { leaf, facts, time }: NoticeRecord,
   behind: CborMap | null,
@@ -58,11 +58,11 @@ export function valuesOf(
   if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], reader.language);
   const { reason = '' } = commonOf(behind);
   if (reason.trim() !== '') values['reason'] = oneLine(reason);
-  // A report has a number as well; the one in a text is always that of the notice.
+  // A report has a `number` fact too, but `{number}` in a template is always the number of the notice.
   return { ...values, number: String(leaf) };
 }
 
-/** The same for programs: plain values, instants as UTC. */
+/** The values for programs to read: untranslated, with instants in UTC. */
 export function plainValuesOf(
   { facts }: NoticeRecord,
   leapTable: LeapTable,
@@ -88,7 +88,7 @@ function textOf(name: string, value: CborValue, { language, leapTable, nameOf }:
   return known === undefined ? oneLine(value) : `${oneLine(known)} (${value})`;
 }
 
-/** A line with an absent value is left out of a letter, but the period of a doubt must be stated even if an end is open. */
+/** A line with an absent value is left out of a message, but the period of a doubt must be stated even if one end is open. */
 function periodText(since: string | undefined, until: string | undefined, language: Language): string {
   if (language === 'ja')
     return `${since ?? '最初の証明書'} から${until === undefined ? '（終期なし）' : ` ${until} まで`}`;

@@ -1,11 +1,11 @@
-/** What a text about a notice of each kind can mention. */
+/** The variables that the template of each kind of notice can use. */
 
 import type { NoticeFacts, NoticeKind } from '../authority/subscribers/notice-kinds.js';
 
-/** In every text. */
+/** The variables that every template can use. */
 export const commonVariables = ['subscriber', 'service', 'number', 'at', 'contact'] as const;
 
-/** A fact, or what is said of the record behind it: why it was ordered, and the words of whoever ordered it. */
+/** A fact of the notice, or a value from the order that caused it: its reason, or the signer's message (`words`). */
 type Variable<K extends NoticeKind> =
   | Exclude<keyof NoticeFacts[K], 'was' | 'now' | 'emergency'>
   | (K extends 'termsChanged' ? 'changes' : never)
@@ -44,5 +44,5 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
 
 export const variablesOf = (kind: NoticeKind): readonly string[] => [...commonVariables, ...byKind[kind]];
 
-/** What the variables of one notice stand for. One that is absent has nothing to say this time. */
+/** The values of one notice's variables. A variable that does not apply to this notice is absent. */
 export type Values = Readonly<Record<string, string | undefined>>;

@@ -20,7 +20,7 @@ export function word(name: string): string | null {
   return bare.toLowerCase().replace(/_([a-z])/g, (_match, letter: string) => letter.toUpperCase());
 }
 
-/** Of a public key, as `openssl pkey -pubin -outform DER | sha256sum` says it. */
+/** The SHA-256 of a public key, as `openssl pkey -pubin -outform DER | sha256sum` prints it. */
 export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
 
 export type NodeAnswer<T> = { readonly node: string } & (
@@ -45,7 +45,7 @@ export function bestView(answers: readonly StatusAnswer[]): GetStatusResponse__O
 
 export const leads = ({ role }: GetStatusResponse__Output): boolean => word(role) === 'leader';
 
-/** @param device its id; empty: all. What a person typed goes through `deviceNamed` */
+/** @param device a device id, or empty for all; resolve typed names with `lookUpDevice` first */
 export async function clientsOf(
   { connection }: Connected,
   device: string,
@@ -55,7 +55,7 @@ export async function clientsOf(
   return value.clients;
 }
 
-/** A cluster with an older state machine could not read the order; this says why. */
+/** Fails with an explanation if the cluster's state machine is too old to read the order. */
 export async function requireVersion(connection: Connection, order: Order): Promise<void> {
   const { versionFor } = await import('../authority/orders/index.js');
   const needed = versionFor(order);
@@ -68,7 +68,7 @@ export async function requireVersion(connection: Connection, order: Order): Prom
   );
 }
 
-/** The members in the genesis, whose issuing keys no record repeats. */
+/** The members in the genesis, whose issuing keys appear in no record. */
 export async function firstMembers(connection: Connection): Promise<readonly Issuer[]> {
   const { verifyGenesis } = await import('../verify/genesis.js');
   const { nodeVerifier } = await import('../base/crypto.js');

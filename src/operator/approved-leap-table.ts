@@ -1,4 +1,4 @@
-/** The cluster's list of leap seconds. It may know one that this program's built-in list does not. */
+/** Fetches the cluster's leap-second table, which may be newer than the one built into this program. */
 
 import { builtinLeapTable, parseLeapTable, type LeapTable } from '../time/leap-table.js';
 import { recordOf } from '../verify/log/audit-records.js';
@@ -7,7 +7,10 @@ import type { Connection } from './connection.js';
 import { LogReader } from './log-reader.js';
 import { commonOf } from '../authority/records/index.js';
 
-/** The list that was approved last, unless the built-in one is as recent or the node cannot search its log. Subscribers cannot. */
+/**
+ * Returns the last approved table. Falls back to the built-in one if that is as recent, or if the log cannot be searched (subscribers never
+ * can).
+ */
 export async function approvedLeapTable(connection: Connection): Promise<LeapTable> {
   if (connection.isOfSubscriber) return builtinLeapTable;
   const log = new LogReader(connection);

@@ -13,7 +13,7 @@ export const askAll = ({ connection }: Connected): Promise<readonly ClockAnswer[
 /** What a node knows about leap seconds. */
 export type NodeLeap = LeapStatus__Output & { readonly node: string };
 
-/** From the nodes that answer: a silent one must not prevent an order. */
+/** The leap status of the nodes that answer; a silent node must not prevent an order. */
 export async function leapOfNodes(connected: Connected): Promise<readonly NodeLeap[]> {
   return (await askAll(connected)).flatMap((answer) =>
     'value' in answer && answer.value.leapStatus !== null
@@ -28,7 +28,7 @@ export const boundOf = ({ now }: Pick<GetClockResponse__Output, 'now'>): bigint 
     ? null
     : (BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs) + 1n) / 2n;
 
-/** From the clocks that answer and know the time. */
+/** The error bounds of the clocks that answer and know the time. */
 export async function boundsOfClocks(connected: Connected): Promise<readonly bigint[]> {
   const bounds = (await askAll(connected)).map((answer) =>
     'value' in answer ? boundOf(answer.value) : null,

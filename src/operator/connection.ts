@@ -1,7 +1,6 @@
 /**
- * An operator's or auditor's connection to a cluster: calls go to an endpoint that answers; commands find the leader,
- * because every node forwards them. Used by taactl and the laboratory. The people of a subscriber make the same calls, to a service
- * of their own.
+ * An operator's or auditor's connection to a cluster, used by taactl and the laboratory. Calls fail over between endpoints, and any node
+ * forwards commands to the leader. A subscriber's users make the same calls to a separate service.
  */
 
 import {
@@ -20,13 +19,13 @@ import type { Credentials } from './credentials.js';
 
 /** How long a call waits for its answer before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
-/** The questions of subscribers take turns at a node. */
+/** Longer than for staff, because subscribers' queries wait in a fair queue at the node. */
 const SUBSCRIBER_DEADLINE_MS = 20_000;
 
 export interface Endpoint {
   /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. Empty: any node of the cluster. */
   readonly node: string;
-  /** host:port of the administration listener; for the people of a subscriber, of the clients listener. */
+  /** host:port of the administration listener, or of the clients listener for a subscriber's users. */
   readonly address: string;
 }
 
@@ -42,14 +41,14 @@ export interface ConnectionOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Without the index signature that gRPC gives every service. */
+/** A service type without the index signature that gRPC adds. */
 type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
 type Methods = Named<Services['taa.v1.AdminService']> &
   Omit<Named<Services['taa.v1.LogService']>, 'Tail'> &
   Named<Services['taa.v1.ReportService']> &
   Pick<Services['taa.v1.SubscriberService'], 'ListConcerns'>;
 
-/** A method of administration or of the log that gives one answer. */
+/** The name of a unary RPC method. */
 type Method = keyof Methods;
 type Request<M extends Method> = Parameters<Methods[M]['requestSerialize']>[0];
 type Answer<M extends Method> = ReturnType<Methods[M]['responseDeserialize']>;
@@ -68,7 +67,7 @@ interface Node {
   readonly admin: Clients['taa.v1.AdminService'];
   readonly log: Clients['taa.v1.LogService'];
   readonly lab: Clients['taa.v1.LabService'];
-  /** In the place of the others, for the people of a subscriber; otherwise null. */
+  /** The clients that a subscriber's users call instead of those above; null for staff. */
   readonly own: readonly [Clients['taa.v1.SubscriberService'], Clients['taa.v1.ReportService']] | null;
 }
 
@@ -103,7 +102,7 @@ export class Connection {
     this.#turn = this.nodes;
   }
 
-  /** In the order in which they are asked. */
+  /** The nodes in the order in which calls try them. */
   inTurn(): readonly Node[] {
     return this.#turn;
   }
@@ -122,12 +121,13 @@ export class Connection {
     for (const node of this.inTurn()) {
       try {
         const value = await unary(node, method, request, deadlineMs, this.#signal);
-        // It is asked first from now on: after a lost one, every page of a log would wait for the deadline.
+        // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.
         this.#turn = [node, ...this.#turn.filter((other) => other !== node)];
         return { value, node: node.endpoint.node };
       } catch (error) {
         const failed = RpcError.from(error);
-        // Whoever suspends himself is refused from then on, also when he asks another node for the answer that he missed.
+        // A caller who suspends themselves is refused by the next node when retrying. Report the earlier error then: the order may have
+        // taken effect.
         if (!failed.retryable) throw isAboutCaller(failed) && mayHaveActed(told) ? told : failed;
         if (!mayHaveActed(told)) told = failed;
       }
@@ -160,7 +160,7 @@ export class Connection {
     );
   }
 
-  /** From now on, nodes with a longer log are asked first: one that is cut off knows nothing of what happened since. */
+  /** Makes later calls try the nodes with the longest log first, because a partitioned node has stale data. */
   async askNewest(): Promise<void> {
     const answers = await this.callAll('GetStatus', {});
     const sizes = new Map(
@@ -170,7 +170,7 @@ export class Connection {
     this.#turn = [...this.nodes].sort((a, b) => sizeOf(b) - sizeOf(a));
   }
 
-  /** From now on, this node is asked first. */
+  /** Makes later calls try this node first. */
   askFirst(node: string): void {
     const isIt = ({ endpoint }: Node): boolean => endpoint.node === node;
     this.#turn = [...this.#turn.filter(isIt), ...this.#turn.filter((other) => !isIt(other))];
@@ -186,7 +186,7 @@ const denials: readonly number[] = [status.PERMISSION_DENIED, status.UNAUTHENTIC
 
 const isAboutCaller = (error: RpcError): boolean => denials.includes(error.status);
 
-/** What gRPC says about a call that was never sent. */
+/** Matches the error details of a call that was never sent. */
 const NOT_SENT = /No connection established|Name resolution failed|no endpoint was given/;
 
 /** Whether a node that failed with this error may have carried out the call, or may still do so. */

@@ -1,6 +1,6 @@
 /**
- * The person at the keyboard: certificate, private key and trusted roots, read from files. The key that opens the
- * connection also signs the orders, so that the cluster sees and records one identity.
+ * Loads the user's certificate, private key and trusted roots from files. The key that opens the connection also signs the orders, so that
+ * the cluster sees and records one identity.
  */
 
 import { createPrivateKey } from 'node:crypto';
@@ -73,7 +73,7 @@ export function readCredentials(files: CredentialFiles): Credentials {
 export function readCertificateFile(file: string): {
   readonly certificate: Certificate;
   readonly identity: Identity;
-  /** The others in the file. */
+  /** The other certificates in the file. */
   readonly authorities: readonly Certificate[];
 } {
   const all = certificatesIn(file).map(parseCertificate);
@@ -98,7 +98,10 @@ export function identityOf(file: string, { uris }: Certificate): Identity {
   return parseIdentity(uri);
 }
 
-/** At least one certificate. @throws CredentialError, NamedFileError */
+/**
+ * Reads the certificates in a file, which must hold at least one.
+ * @throws CredentialError, NamedFileError
+ */
 export function certificatesIn(file: string): readonly Uint8Array[] {
   const bytes = readNamedFile(file, fileKinds.pem);
   const found = certificatesOf(bytes);

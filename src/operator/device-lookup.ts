@@ -1,7 +1,4 @@
-/**
- * Which device a person means. Every command that asks for a device takes its id, its name, or the beginning of either, as long as only
- * one device fits. The nodes themselves know only ids.
- */
+/** Resolves what a person typed to a device. Commands accept an id, a name, or an unambiguous prefix of either; the nodes know only ids. */
 
 import { RpcError } from '../wire/rpc-error.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
@@ -10,12 +7,12 @@ import { CliError, exitCodes, usageError } from './errors.js';
 
 type Named = Pick<Client__Output, 'device' | 'identity'>;
 
-/** Ids and names hold no capitals, blanks or full-width letters, but people and their input methods type them. */
+/** Ids and names contain no capitals, spaces or full-width letters, but people and their input methods type them. */
 const asWritten = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 /**
- * The devices that a text may mean: an id, before a whole name or identity, before all that begin so. An id comes first because scripts
- * use ids, and nobody may take over another's orders by his choice of a name.
+ * The devices that match a text: by id, else by whole name or identity, else by prefix. Ids come first because scripts use them, and a
+ * device must not capture another's orders by its choice of name.
  */
 export function devicesMeant<T extends Named>(devices: readonly T[], text: string): readonly T[] {
   const wanted = asWritten(text);
@@ -27,13 +24,13 @@ export function devicesMeant<T extends Named>(devices: readonly T[], text: strin
   return devices.filter((each) => each.device.startsWith(wanted) || nameOf(each).startsWith(wanted));
 }
 
-/** Whole ids, as registrations make them. The cluster itself judges whether there is such a device. */
+/** Whether the text has the form of a whole id. The cluster checks whether the device exists. */
 export const isDeviceId = (text: string): boolean => /^d-[0-9a-f]{16}$/.test(text);
 
-/** So many fit on a line that a person reads. */
+/** How many candidates an error message lists, so that it stays readable. */
 const MOST_NAMED = 8;
 
-/** @throws CliError if none or several are meant */
+/** @throws CliError unless exactly one device matches */
 export function theDevice<T extends Named>(devices: readonly T[], text: string): T {
   const [found, ...others] = devicesMeant(devices, text);
   if (found === undefined)
@@ -50,7 +47,7 @@ export function theDevice<T extends Named>(devices: readonly T[], text: string):
   );
 }
 
-/** @throws CliError if none or several devices are meant */
+/** @throws CliError unless exactly one device matches */
 export async function deviceNamed({ connection }: Connected, text: string): Promise<Client__Output> {
   await connection.askNewest();
   try {

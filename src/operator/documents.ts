@@ -1,4 +1,4 @@
-/** Sends documents to a node and fetches them from there, in pieces: after an interruption the next attempt goes on where this one ended. */
+/** Uploads and downloads documents in chunks, so that an interrupted transfer can resume. */
 
 import { concat, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
@@ -6,20 +6,21 @@ import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
 const PIECE = 512 * 1024;
-/** A slow line between the sites takes its time, and every answer waits some seconds for it. */
+/** How long to wait for replication to a majority. Links between sites may be slow, and each reply waits a few seconds for progress. */
 const UNTIL_SPREAD_MS = 300_000;
 const ANSWER_MS = 15_000;
 
 export interface Document {
   readonly salt: Uint8Array;
   readonly bytes: Uint8Array;
-  /** SHA-256(salt ‖ bytes): its name. */
+  /** SHA-256(salt ‖ bytes), which identifies the document. */
   readonly hash: Uint8Array;
 }
 
 /**
- * The same file of the same person always gets the same salt, so that it is sent and kept once. Nobody else can guess it.
- * @param secret of this person
+ * Derives the salt from the file and a secret, so that one person's file is uploaded and stored only once, and nobody else can guess the
+ * salt.
+ * @param secret known only to this person
  */
 export function documentOf(secret: Uint8Array, bytes: Uint8Array): Document {
   const domain = new TextEncoder().encode('taa document salt v1\0');
@@ -36,7 +37,7 @@ export async function sendDocument(connection: Connection, { salt, bytes, hash }
   const until = Date.now() + UNTIL_SPREAD_MS;
   let answer = await put(0, new Uint8Array(0));
   for (;;) {
-    // Another node may answer from now on, which has less of it.
+    // Continue from what the node reports: after a failover, another node may have received less.
     const have = Number(answer.have);
     if (have < bytes.length) answer = await put(have, bytes.subarray(have, have + PIECE));
     else if (answer.holders.length >= answer.needed) return;
@@ -53,7 +54,7 @@ export async function sendDocument(connection: Connection, { salt, bytes, hash }
 export const fetchDocument = async (connection: Connection, hash: Uint8Array): Promise<Uint8Array> =>
   (await fetchSalted(connection, hash)).bytes;
 
-/** The same with its salt, by which others can check it. */
+/** Like `fetchDocument`, but also returns the salt, with which others can check the hash. */
 export async function fetchSalted(connection: Connection, hash: Uint8Array): Promise<Omit<Document, 'hash'>> {
   const parts: Uint8Array[] = [];
   for (let at = 0; ;) {

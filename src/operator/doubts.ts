@@ -1,4 +1,4 @@
-/** Asks a running cluster for doubts. Staff and the people of a subscriber make the same calls. */
+/** Fetches doubts from a running cluster. Staff and a subscriber's users make the same calls. */
 
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { doubtOf } from '../wire/doubts.js';
@@ -33,7 +33,7 @@ export async function fetchDoubtsFile(connection: Connection, device: string): P
 }
 
 export interface ListedDoubts {
-  /** With the corrected and withdrawn ones. A subscriber gets those that concern its devices. */
+  /** Includes corrected and withdrawn doubts. A subscriber gets only those that concern its devices. */
   readonly doubts: readonly Doubt[];
   /** False: earlier doubts are unknown until `taactl doubt enter` has entered them. */
   readonly complete: boolean;

@@ -1,4 +1,4 @@
-/** Makes the order that brings the doubts of the log into the state. */
+/** Builds the `enterDoubts` order, which adds doubts found in the log to the replicated state. */
 
 import { MAX_ENTERED } from '../authority/orders/enter-doubts.js';
 import type { Order } from '../authority/orders/index.js';
@@ -7,9 +7,9 @@ import { doubtBody, type Doubt } from '../verify/doubts/doubt.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
 import { MAX_STATEMENT } from '../verify/orders.js';
 
-/** The rest of the statement is its envelope. */
+/** Bytes available for doubts; the rest of the statement is reserved for its envelope. */
 const ROOM = MAX_STATEMENT - 1_024;
-/** The other devices of such a doubt are still missing afterwards, so the next order brings them. */
+/** Devices per doubt in one order. Any further devices remain missing, so the next order adds them. */
 const MAX_DEVICES_EACH = 256;
 
 /**

@@ -10,9 +10,9 @@ export const exitCodes = {
   notReachable: 3,
   /** Evidence does not verify. */
   verificationFailed: 4,
-  /** The identity may not do this. */
+  /** The caller is not allowed to do this. */
   denied: 5,
-  /** What was there is in order, but not everything was there. */
+  /** Everything that could be checked is in order, but some data was unavailable. */
   notFullyChecked: 6,
   /** The order is on record, and takes effect when others have signed it, too. */
   waiting: 7,

@@ -22,7 +22,7 @@ export interface MembershipChange {
   readonly after: Membership;
 }
 
-/** Null if the order will be refused, or if nobody can say now. */
+/** Predicts the membership change. Null if the order will be refused, or the current members cannot be determined. */
 export async function changeBy(
   connection: Connection,
   order: MembershipOrder,
@@ -32,7 +32,7 @@ export async function changeBy(
   return before === null || change?.ok !== true ? null : { before, after: change.membership };
 }
 
-/** @returns a sentence, or null if any one site may fail */
+/** @returns a warning, or null if the cluster survives the loss of any one site */
 export const fragilityAfter = ({ after }: MembershipChange): string | null =>
   criticalSites(after).length === 0 ? null : survival(after);
 
@@ -56,8 +56,8 @@ export function missingToAttest(
 }
 
 /**
- * Those of the newest checkpoint: an order is refused until one attests the last change. Null if they cannot be found out now, which
- * must not prevent an order.
+ * The membership of the newest checkpoint (an order is refused until a checkpoint attests the last change). Null if it cannot be determined
+ * now, which must not prevent an order.
  */
 async function presentMembers(connection: Connection): Promise<Membership | null> {
   try {

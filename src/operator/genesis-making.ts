@@ -85,10 +85,13 @@ export function makeGenesis(request: GenesisRequest): {
   return { file, made: verifyGenesis(file, nodeVerifier) };
 }
 
-/** Any one site may fail, and checkpoints still come from two sites: of two, both must sign. */
+/** The default for `distinctSites`: any one site may fail, but at least two must sign. With only two sites, both must. */
 const sitesLeft = (sites: number): number => (sites > 2 ? sites - 1 : sites);
 
-/** What consensus would refuse, when the genesis can no longer be changed. @throws GenesisInputError */
+/**
+ * Rejects now what consensus would refuse later, when the genesis can no longer be changed.
+ * @throws GenesisInputError
+ */
 function requireVoters(members: readonly GenesisMember[]): void {
   const wrong = members.find(({ id }) => !isNodeName(id));
   if (wrong !== undefined)
@@ -119,7 +122,7 @@ function readRoots(file: string): readonly Certificate[] {
   return roots;
 }
 
-/** The name in a certificate, for people. */
+/** The certificate's subject as one readable line. */
 export const subjectOf = (der: Uint8Array): string => new X509Certificate(der).subject.replaceAll('\n', ', ');
 
 function readMember(file: string, clusterId: string): GenesisMember {
@@ -132,7 +135,7 @@ function readMember(file: string, clusterId: string): GenesisMember {
 }
 
 /**
- * A member as it is ordered in, from the `member.yaml` of taactl ca issue.
+ * Reads a member, for the genesis or a membership order, from the `member.yaml` of taactl ca issue.
  * @param address host:port of its peers listener
  * @throws GenesisInputError
  */
@@ -202,7 +205,7 @@ function readAdministrator(
     );
   } catch (cause) {
     if (!(cause instanceof CertificateError)) throw cause;
-    // Nobody could connect with it, and the genesis cannot be changed.
+    // This administrator could never connect, and the genesis cannot be changed later.
     throw new GenesisInputError(`${file} does not verify with the roots in ${authority}: ${cause.message}`, {
       cause,
     });

@@ -1,6 +1,6 @@
 /**
- * The cluster's certificate authority as a directory (`ca.crt`, `ca.key`), and what it issues: a person's or a
- * TSA's key with certificate; a node's three keys with the public file for the genesis.
+ * Manages the cluster's certificate authority, a directory with `ca.crt` and `ca.key`. It issues a key and certificate for a person or a
+ * TSA, and a node's three keys with the public file for the genesis.
  *
  * Invariant: nothing that exists is overwritten, and a key is on disk, durable and protected, before its certificate.
  */
@@ -89,7 +89,7 @@ export interface HolderRequest {
 
 interface Issued {
   readonly certificate: string;
-  /** Null: it was made elsewhere. */
+  /** Path of the key file; null if the key was generated elsewhere. */
   readonly key: string | null;
 }
 
@@ -140,7 +140,7 @@ export interface NodeRequest {
 export interface IssuedNode {
   readonly keys: string;
   readonly tlsCertificate: string;
-  /** Public: for making the genesis. */
+  /** Path of `member.yaml`, the public input for the genesis. */
   readonly member: string;
 }
 

@@ -5,15 +5,15 @@ import type { Connection } from './connection.js';
 import { pastAuditsOf, type PastAuditMessage } from '../wire/past-audits.js';
 import { RpcError } from '../wire/rpc-error.js';
 
-/** Leaves a call; the server may send fewer. */
+/** Leaves requested per call; the server may send fewer. */
 const PAGE = 256;
 
-/** Audits a call. */
+/** Audits requested per call. */
 const AUDITS = 10_000;
 
 /** Pause after a node limited the rate, or did not answer in the middle of a log; it grows with each attempt. */
 const PAUSE_MS = 500;
-/** In a row, over about two minutes: enough for a node to restart. */
+/** Consecutive attempts, spread over about two minutes: enough for a node to restart. */
 const ATTEMPTS = 20;
 
 const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
@@ -33,7 +33,7 @@ export class LogReader {
     return { note: plain(value.note), size: Number(value.size), members: plain(value.members) };
   }
 
-  /** Leaves in the log now. */
+  /** The current number of leaves in the log. */
   async size(): Promise<number> {
     const { value } = await this.#connection.call('GetStatus', {});
     return Number(value.logSize);
@@ -45,7 +45,7 @@ export class LogReader {
     return value.leaves.map(plain);
   }
 
-  /** Leaves `start` … `end − 1` in order. Ten years take hours to read, so a lost answer must not end the reading. */
+  /** Yields the leaves `start` … `end − 1` in order. Ten years of log take hours to read, so failed calls are retried. */
   async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
     for (let next = start; next < end;) {
       const leaves = await this.#pageWithin(next, end - next, next === start ? 1 : ATTEMPTS);
@@ -87,7 +87,7 @@ export class LogReader {
     return found;
   }
 
-  /** Records by what they are about: the first ones, or the newest; ascending. */
+  /** Finds the oldest or the newest records that match a filter, and returns them in ascending order. */
   async find(question: {
     readonly filter: { readonly [K in 'type' | 'node' | 'device' | 'person']?: string | undefined };
     readonly start: number;
@@ -126,7 +126,7 @@ export class LogReader {
     return value.path.map(plain);
   }
 
-  /** At the rate that the node allows: a verification asks for many thousands, one after the other. */
+  /** Fetches a detached body. Waits when rate-limited, because a verification fetches many thousands in a row. */
   async body(hash: Uint8Array): Promise<{ readonly salt: Uint8Array; readonly body: Uint8Array }> {
     for (;;) {
       try {

@@ -1,4 +1,4 @@
-/** Whose signatures publish a checkpoint that a node handed out, according to the changes of members that came with it. */
+/** Determines which members must have signed a checkpoint, from the membership changes that the node sent with it. */
 
 import { CborError } from '../base/cbor.js';
 import { readCheckpoint } from '../verify/log/checkpoint.js';
@@ -12,7 +12,7 @@ import {
 } from '../verify/members/membership-chain.js';
 
 /**
- * Follows the changes up to the membership that the checkpoint names. Total.
+ * Follows the changes up to the membership that the checkpoint names. Never throws.
  * @param members as in GetCheckpoint; empty while the members are those of the genesis
  */
 export function membersOf(genesis: Genesis, members: Uint8Array, note: Uint8Array): FollowedMembership {

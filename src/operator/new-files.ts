@@ -1,4 +1,4 @@
-/** Files that a command makes for good: keys, certificates, evidence. Nothing that exists is overwritten. */
+/** Writes the permanent output files of a command: keys, certificates, evidence. Existing files are never overwritten. */
 
 import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
@@ -25,8 +25,8 @@ export type NewFile =
   | { readonly file: string; readonly key: KeyObject; readonly passphrase: Uint8Array | null };
 
 /**
- * Writes all files in this order, or none: what a full disk left of them would block the next attempt.
- * @param directory made if it does not exist, with its parents
+ * Writes all files in this order, or none: files left over after a full disk would block the next attempt.
+ * @param directory created if it does not exist, with its parents
  * @throws FileExistsError
  */
 export function writeTogether(files: readonly NewFile[], directory?: string): void {

@@ -1,4 +1,4 @@
-/** A person's order: signed here with the person's key, submitted through any node, verified by every node at apply. */
+/** Signs a person's order and submits it through any node. Every node verifies the signature when it applies the order. */
 
 import { randomBytes } from 'node:crypto';
 import { statementOf, type Order } from '../authority/orders/index.js';
@@ -44,7 +44,7 @@ export interface Committed {
   readonly device: string | null;
   /** The node that answered. */
   readonly node: string;
-  /** The order that still needs signatures: this one, or the one that it approves. Null: it took effect. */
+  /** The order that still needs signatures: this one, or the one that it approves. Null if it took effect. */
   readonly waiting: WaitingOrder__Output | null;
 }
 
@@ -54,9 +54,9 @@ export function detailsOf(bytes: Uint8Array): Details {
 }
 
 /**
- * When an order expires: soon by this computer's clock, but always within what the cluster accepts by its own time. That time
- * stands still while no clock is trusted, and is ahead after a false reference: orders must get through especially then.
- * @param cluster its time; 0n before it has one
+ * Chooses when an order expires: soon by this computer's clock, but always within the range that the cluster accepts. Cluster time stands
+ * still while no clock is trusted, and is ahead after a false reference; orders must get through especially then.
+ * @param cluster the cluster time; 0n before the cluster has one
  */
 export function expiryOf(now: bigint, cluster: bigint): TaiNs {
   const soon = now + VALID_FOR;
@@ -66,8 +66,8 @@ export function expiryOf(now: bigint, cluster: bigint): TaiNs {
 }
 
 /**
- * A node that is cut off, or stays up for inspection, reports the time at which it stopped. By that time alone, an order would have
- * expired for all other nodes a day later; then the newest time of all nodes counts.
+ * Fetches the cluster time. A node that is partitioned, or stays up for inspection only, reports a frozen time. Once that is a day old, an
+ * order based on it would be expired on the other nodes, so the newest time of all nodes is used.
  */
 async function clusterTime(connection: Connection, now: bigint): Promise<bigint> {
   const timeIn = ({ clusterTimeTaiNs }: { readonly clusterTimeTaiNs: string }) => BigInt(clusterTimeTaiNs);
@@ -87,7 +87,7 @@ export interface Prepared {
   readonly statement: Uint8Array;
 }
 
-/** Nothing is signed yet, so a person can look at it first. */
+/** Builds the statement without signing it, so that the user can review it first. */
 export async function statementFor(connection: Connection, order: Order): Promise<Prepared> {
   const nonce = new Uint8Array(randomBytes(16));
   const now = taiFromDate(Date.now());

@@ -1,4 +1,4 @@
-/** The log as the people of a subscriber can read it: of one of their devices the evidence, and nothing in between. */
+/** A subscriber's view of the log: only the records of one of its devices. */
 
 import { DAY } from '../time/types.js';
 import { recordOf } from '../verify/log/audit-records.js';
@@ -14,7 +14,7 @@ const PAGE = 256;
 export class OwnLog extends LogReader {
   readonly #connection: Connection;
   readonly #device: string;
-  /** No record of the device stands here. */
+  /** A cached range of leaves that holds no record of the device. */
   #gap = { start: 0, end: 0 };
 
   constructor(connection: Connection, device: string) {
@@ -23,7 +23,7 @@ export class OwnLog extends LogReader {
     this.#device = device;
   }
 
-  /** Those of the device among the leaves `start` … `end − 1`. */
+  /** Yields the device's records among the leaves `start` … `end − 1`. */
   override async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
     if (start >= end || (this.#gap.start <= start && end <= this.#gap.end)) return;
     for (let next = start, limit = FIRST_PAGE; ; limit = Math.min(4 * limit, PAGE)) {
@@ -36,7 +36,7 @@ export class OwnLog extends LogReader {
     }
   }
 
-  /** Behind the device's last record before this time: for its records the same as the first leaf of that time. */
+  /** The index after the device's last record before `time`. For this device it is equivalent to the first leaf at that time. */
   async firstAt(time: bigint, size: number): Promise<number> {
     let [low, high] = [0, size];
     while (low < high) {
@@ -48,7 +48,7 @@ export class OwnLog extends LogReader {
     return low;
   }
 
-  /** A node answers for some months at a time. */
+  /** Splits the period, because a node serves a subscriber at most `OWN_AUDITS_DAYS` per call. */
   override async audits(question: Parameters<LogReader['audits']>[0]): ReturnType<LogReader['audits']> {
     const { value } = await this.#connection.call('GetStatus', {});
     // No audit is dated much ahead of cluster time.
@@ -60,7 +60,9 @@ export class OwnLog extends LogReader {
     return parts.flat().sort((a, b) => a.leaf - b.leaf);
   }
 
-  /** Who reads backwards page by page would otherwise ask for each page of the months in which the device was away. */
+  /**
+   * Caches an empty range. A caller that pages backwards would otherwise query every page of the months in which the device was offline.
+   */
   async #noteGap(start: number, end: number): Promise<void> {
     const [before] = await this.#find(0, start, 1, true);
     this.#gap = { start: before === undefined ? 0 : before.index + 1, end };

@@ -1,4 +1,4 @@
-/** A key and its certificate that another program has exported as one PKCS#12 file (.p12, .pfx), as files of `taactl`. */
+/** Imports a key and its certificate from a PKCS#12 file (.p12, .pfx) into the files that `taactl` uses. */
 
 import { join } from 'node:path';
 import { requireIssuer } from '../pki/ca.js';
@@ -9,10 +9,10 @@ import { identityOf } from './credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 
 export interface Pkcs12Import {
-  /** Its name, for messages. */
+  /** The file name, for messages. */
   readonly file: string;
   readonly bytes: Uint8Array;
-  /** What the file is encrypted with. */
+  /** The passphrase of the PKCS#12 file. */
   readonly filePassphrase: Uint8Array;
   readonly out: string;
   /** Encrypts the new key file; null keeps the key in the clear: laboratories only. */
@@ -30,12 +30,12 @@ export function importPkcs12({ file, bytes, filePassphrase, out, passphrase }: P
 } {
   const contents = readPkcs12(bytes, filePassphrase, file);
   const { key, certificate, authorities } = contents;
-  // Later it would be too late: the other program may have deleted its copy.
+  // Check now: by the time the authority is first used, the exporting program may have deleted its copy.
   if (certificate.authority !== null) requireIssuer(certificate);
   const name = certificate.authority === null ? identityOf(file, certificate).name : 'ca';
   const files = { certificate: join(out, `${name}.crt`), key: join(out, `${name}.key`) };
   refuseExisting(Object.values(files));
-  // The root comes from elsewhere: whoever presents a certificate cannot say whom to trust.
+  // Leave out the root: whoever presents a certificate cannot also supply its trust anchor.
   const below = authorities.filter(({ issuer, subject }) => !equalBytes(issuer, subject));
   const chain = [certificate, ...below].map(({ der }) => encodePem('CERTIFICATE', der)).join('');
   writeTogether(

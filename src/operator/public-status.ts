@@ -1,4 +1,4 @@
-/** What everybody may know of what the nodes answered: sites and their states, and nothing about a TSA or a subscriber. */
+/** Reduces the nodes' answers to the public status: sites and their states, and nothing about a TSA or a subscriber. */
 
 import type { PublicStatus, ServiceState, SiteState } from '../public/status.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
@@ -7,14 +7,14 @@ import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetSt
 import type { Interruption__Output as Interruption } from '../wire/gen/taa/v1/Interruption.js';
 
 export interface Heard {
-  /** In force. */
+  /** The members in force. */
   readonly members: readonly { readonly node: string; readonly site: string; readonly kind: string }[];
-  /** Of those that answered. */
+  /** The status of each node that answered. */
   readonly views: readonly Pick<View, 'node' | 'impairments'>[];
   readonly interruptions: readonly Interruption[];
 }
 
-/** A site is as well as its best node. */
+/** A site has the state of its best node. */
 const bestFirst: readonly SiteState[] = ['measuring', 'supporting', 'interrupted', 'impaired', 'silent'];
 
 const secondsOf = (tai: string): number =>
@@ -32,7 +32,7 @@ export function publicStatusOf(heard: Heard): Pick<PublicStatus, 'service' | 'si
   };
   const sites = [...new Set(heard.members.map(({ site }) => site))].sort().map((site) => {
     const here = heard.members.filter((member) => member.site === site);
-    // A witness that is well does not stand in for a node that measures.
+    // A healthy witness does not make up for a node that measures.
     const full = here.filter(({ kind }) => kind === 'full');
     const states = (full.length > 0 ? full : here).map(stateOf);
     return { site, state: bestFirst.find((state) => states.includes(state)) ?? 'silent' };

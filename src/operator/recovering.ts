@@ -1,7 +1,6 @@
 /**
- * The file with which a cluster continues after its majority was lost for good: made from the output of `taad recover` on the
- * survivor, signed by an administrator and then with the log keys of members, one after the other. Nothing here needs a
- * running node.
+ * Builds the recovery file, with which a cluster continues after losing its majority for good. It is made from the output of `taad recover`
+ * on the survivor, and signed by an administrator and then with members' log keys, one after the other. No running node is needed.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -77,7 +76,7 @@ export function readOutline(file: string, text: string): RecoveryOutline {
       `${file} is not what taad recover --config FILE prints; save its output and name that file`,
     );
   }
-  // The numbers of audits follow from the survivor's clock. If it is ahead, those of a later recovery could be lower.
+  // Audit numbers after a recovery derive from the survivor's clock. If it is ahead, a later recovery could assign lower ones.
   const { printedAt } = values;
   if (typeof printedAt === 'string' && Date.parse(printedAt) - Date.now() > CLOCK_TOLERANCE_MS) {
     throw new RecoveryInputError(
@@ -98,7 +97,7 @@ function yamlIn(text: string): unknown {
   }
 }
 
-/** The file with the administrator's signature, and none of a member yet. */
+/** Creates the recovery file with the administrator's signature. Members sign it afterwards. */
 export function orderRecovery({ cluster, act }: RecoveryOutline, reason: string, person: Person): Uint8Array {
   const now = taiFromDate(Date.now());
   const statement = encodeRecoveryOrder(

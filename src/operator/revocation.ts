@@ -1,7 +1,7 @@
 /**
- * The request to revoke a certificate that another authority issued. RFC 5280 says what a revocation states, and leaves open how it is asked
- * for: most authorities want issuer and serial number, by mail or in a form, and a proof that the key is in the hands of whoever asks. That
- * is a certification request (RFC 2986), which OpenSSL verifies and makes no certificate without the authority.
+ * Builds a request to revoke a certificate that another authority issued. RFC 5280 defines a revocation, but not how to request one. Most
+ * authorities want issuer and serial number, by mail or in a form, and proof that the requester holds the key. The proof is a certification
+ * request (RFC 2986), which OpenSSL can verify and which only the authority could turn into a certificate.
  */
 
 import { X509Certificate, type KeyObject } from 'node:crypto';
@@ -15,14 +15,14 @@ import { softwareSigner } from '../pki/signer.js';
 export interface Compromise {
   /** DER. */
   readonly certificate: Uint8Array;
-  /** UTC label; null: nobody knows. */
+  /** When the key was compromised, as a UTC label; null if unknown. */
   readonly since: string | null;
   readonly reason: string;
-  /** The organisation and person that ask. */
+  /** The requesting organisation and person. */
   readonly by: string;
 }
 
-/** For people at the authority, in the words of its forms. */
+/** The request as text for the authority's staff, in the terms of its forms. */
 export function revocationText({ certificate, since, reason, by }: Compromise): string {
   const { issuer, subject, serialNumber, validFrom, validTo } = new X509Certificate(certificate);
   const inLine = (name: string): string => name.replaceAll('\n', ', ');
@@ -47,7 +47,7 @@ export function revocationText({ certificate, since, reason, by }: Compromise): 
   ].join('\n');
 }
 
-/** Shows that whoever asks has the key: a request that it signed, over a name that no certificate is for. */
+/** Proves possession of the key: a certification request signed with it, for a name that no certificate has. */
 export function proofOfKey(key: KeyObject, certificate: Uint8Array): string {
   const signer = softwareSigner(key);
   const name = encodeName(`Proof of key compromise ${hexOf(sha256(certificate)).slice(0, 32)}`);

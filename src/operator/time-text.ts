@@ -7,7 +7,7 @@ import { formatUtc } from '../time/utc-label.js';
 
 const units = { m: 60_000_000_000n, h: 3_600_000_000_000n, d: 86_400_000_000_000n } as const;
 
-/** A span for a table: hours and days where they are whole. */
+/** Formats a duration, in days, hours or minutes if it is a whole number of them. */
 export function formatSpan(ns: bigint): string {
   const unit = (['d', 'h', 'm'] as const).find((name) => ns >= units[name] && ns % units[name] === 0n);
   return unit === undefined ? formatNs(ns) : `${ns / units[unit]} ${unit}`;

@@ -1,11 +1,11 @@
-/** The file from which an auditor's trust starts. */
+/** Reads the genesis file, the auditor's root of trust, and other files named by flags. */
 
 import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import { CliError, exitCodes, usageError } from './errors.js';
 
-/** @throws CliError usage when it is no genesis file, verification failed when it is one that does not hold */
+/** @throws CliError usage if the file is not a genesis, verificationFailed if the genesis does not verify */
 export function readGenesisFile(file: string): VerifiedGenesis {
   const bytes = readFileOf('--genesis', file, fileKinds.genesis);
   try {

@@ -8,7 +8,7 @@ import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { decodeUnits, type Units } from '../verify/moment/units.js';
 import type { Connected } from './connection.js';
 
-/** In one line, as OpenSSL reads it. Certificates of other authorities may hold what it cannot. */
+/** A certificate's subject on one line. OpenSSL may fail to read the certificates of other authorities. */
 export function subjectOf(der: Uint8Array): string {
   try {
     return new X509Certificate(der).subject.replaceAll('\n', ', ');
@@ -17,7 +17,7 @@ export function subjectOf(der: Uint8Array): string {
   }
 }
 
-/** A certificate of a time-stamping unit, as it is named and told apart. */
+/** The subject, hash and expiry of a time-stamping unit's certificate. */
 export function unitOf(der: Uint8Array): {
   readonly subject: string;
   readonly sha256: string;
@@ -31,7 +31,7 @@ export function unitOf(der: Uint8Array): {
   };
 }
 
-/** The certificates behind the hash that a device has. */
+/** Fetches the unit certificates that a device's hash refers to. */
 export async function unitsOf({ connection }: Connected, hash: Uint8Array): Promise<Units> {
   if (hash.length === 0) return [];
   const { value } = await connection.call('GetBody', { hash });

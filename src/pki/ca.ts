@@ -1,9 +1,8 @@
 /**
- * The cluster's certificate authority: one self-signed root that issues every certificate directly. Names and
- * validity are decided here, never taken from a request.
+ * The cluster's certificate authority: one self-signed root that issues every certificate directly. Names and validity are decided here,
+ * never taken from a request.
  *
- * The invariant: a certificate names one identity and one purpose, is valid only while its issuer is, and holds a key
- * of the allow-list.
+ * Every certificate names one identity and one purpose, is valid only while its issuer is, and holds a key from the allow-list.
  */
 
 import { randomBytes, X509Certificate } from 'node:crypto';
@@ -89,7 +88,7 @@ export function createRoot(
   });
 }
 
-/** The authority of a root's certificate and key. @throws IssueRefusedError when the two do not belong together */
+/** Opens the authority for a root certificate and its key. @throws IssueRefusedError if the two do not match */
 export function openAuthority(
   certificateDer: Uint8Array,
   signer: SynchronousSigner,
@@ -108,16 +107,13 @@ export function openAuthority(
   };
 }
 
-/**
- * Nodes and verifiers accept nothing that is issued with another certificate.
- * @throws IssueRefusedError
- */
+/** Requires a CA certificate with keyCertSign; nodes and verifiers accept no other issuer. @throws IssueRefusedError */
 export function requireIssuer({ der, authority, keyUsage }: Certificate): void {
   if (authority !== null && keyUsage?.includes('keyCertSign') === true) return;
   const name = new X509Certificate(der).subject;
   if (authority === null)
     throw new IssueRefusedError(`${name.replaceAll('\n', ', ')} is no authority; give the root certificate`);
-  // What `openssl req -x509` makes by default.
+  // A CA certificate without keyCertSign, which is what `openssl req -x509` makes by default.
   const subject = `/${name.replaceAll(/[/\\+]/g, String.raw`\$&`).replaceAll('\n', '/')}`;
   throw new IssueRefusedError(
     `the certificate of the authority does not say that its key may sign certificates (keyUsage keyCertSign), and nobody would accept what it issues; make it again with the same key: openssl req -x509 -new -key KEY -days 3650 -utf8 -subj ${quoted(subject)} -addext keyUsage=critical,keyCertSign,cRLSign -out ca.crt`,

@@ -1,6 +1,6 @@
 /**
- * What a file holds that should hold a key or a certificate and does not, and the command that makes the right file of it. Programs
- * name these files as they like, so the contents decide, never the name.
+ * Identifies a file that should hold a key or certificate but is in another format, and suggests the command to convert it. File names vary
+ * between programs, so only the contents are examined.
  */
 
 import { textOf } from '../files/named-file.js';
@@ -44,7 +44,7 @@ const names: Readonly<Record<Kind, string>> = {
   webPage: 'a web page',
 };
 
-/** The first that matches. Encapsulated texts first: their lines are unmistakable. */
+/** The first match wins. PEM-style headers come first, because they are unambiguous. */
 const marks: readonly (readonly [mark: RegExp, kind: Kind])[] = [
   [/^-----BEGIN OPENSSH PRIVATE KEY-----/m, 'opensshKey'],
   [/^-----BEGIN ([A-Z]+ )?PRIVATE KEY-----/m, 'key'],
@@ -60,7 +60,7 @@ const marks: readonly (readonly [mark: RegExp, kind: Kind])[] = [
   [/^\s*<(!doctype|html|\?xml)/i, 'webPage'],
 ];
 
-/** By the tags of the elements of the outermost sequence. */
+/** Identifies DER files by the tags of the elements of the outermost sequence. */
 const shapes: readonly (readonly [tags: RegExp, kind: Kind])[] = [
   [/^06 a0/, 'pkcs7'],
   [/^02 30( 30)?$/, 'pkcs12'],
@@ -81,7 +81,7 @@ function kindOf(bytes: Uint8Array): Found | null {
   const text = textOf(bytes);
   const marked = marks.find(([mark]) => mark.test(text));
   if (marked !== undefined) return { kind: marked[1], isDer: false };
-  // Firefox and macOS leave the length of a PKCS#12 file open, which DER does not allow.
+  // Firefox and macOS write PKCS#12 files with an indefinite length, which DER does not allow.
   if (magic.startsWith('3080')) return { kind: 'pkcs12', isDer: true };
   try {
     const tags = tagsIn(bytes);
@@ -112,8 +112,8 @@ function tagsIn(der: Uint8Array): string {
 }
 
 /**
- * Ends a message that begins with the name of the file: what it holds, and what to do.
- * @param file its path, which the commands name
+ * The rest of an error message that begins with the file's name: what the file holds, and what to do.
+ * @param file the path to use in suggested commands
  */
 export function insteadOf(wanted: Wanted, file: string, bytes: Uint8Array): string {
   if (bytes.length === 0) return 'is empty; restore it from a copy';
@@ -135,7 +135,7 @@ const words: Readonly<Record<Wanted, string>> = {
   pkcs12: 'PKCS#12 file',
 };
 
-/** What helps where no conversion does. */
+/** The advice for a file that cannot be converted. */
 function elsewhere(wanted: Wanted, kind: Kind): string {
   if (wanted === 'certificate' && kind === 'request') return 'name the certificate that was issued for it';
   const isOther = ['certificate', 'request', 'key', 'publicKey'].includes(kind);
@@ -144,11 +144,11 @@ function elsewhere(wanted: Wanted, kind: Kind): string {
     : 'name another file';
 }
 
-/** Encrypts as `protectKey` does; asks for the passphrases. */
+/** The openssl command that encrypts a key as `protectKey` does. It prompts for the passphrases. */
 export const encryptCommand = (file: string): string =>
   `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter ${minIterations} -in ${quoted(file)} -out ${quoted(`${file}.new`)}`;
 
-/** Null where no command makes the one of the other. */
+/** The command that converts the file to the expected form; null if there is none. */
 function commandFor(wanted: Wanted, { kind, isDer }: Found, file: string): string | null {
   const from = `${isDer ? '-inform DER ' : ''}-in ${quoted(file)}`;
   const to = (end: string): string => quoted(`${file}.${end}`);
@@ -204,6 +204,6 @@ function publicKeyCommand(kind: Kind, from: string, file: string, to: string): s
   }
 }
 
-/** As a shell takes it for one word. */
+/** Quotes text as a single shell word. */
 export const quoted = (text: string): string =>
   /^[\w./@%+,:=-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -88,7 +88,7 @@ function openEncrypted(der: Uint8Array, passphrase: Uint8Array | null, where: st
   return decrypted(der, passphraseSpellings(passphrase), where);
 }
 
-/** With the first of the passphrases that fits. */
+/** Decrypts the key with the first passphrase that works. */
 function decrypted(
   der: Uint8Array,
   [passphrase = new Uint8Array(0), ...others]: readonly Uint8Array[],

@@ -1,9 +1,9 @@
 /**
- * Where a process keeps its private keys. The interface is that of a token (keys are named, sign, and do not leave);
- * the implementation here is a directory of files.
+ * The store for a process's private keys. The interface resembles a hardware token (keys have names, sign, and stay inside); this
+ * implementation is a directory of files.
  *
- * The invariant: a key file belongs to this user or to root, nobody else could read it, and it is encrypted unless the store is a
- * laboratory's. A file with other permissions is refused, not repaired: somebody may have read it already.
+ * A key file must belong to this user or root, be unreadable for others, and be encrypted except in a laboratory. A file with other
+ * permissions is refused rather than repaired, because somebody may have read it already.
  */
 
 import {
@@ -86,8 +86,8 @@ export function openKeyDirectory({ directory, passphrase }: KeyDirectoryOptions)
 }
 
 /**
- * Anybody who can write into the directory could put an older key file in the place of the present one. In one with the sticky bit,
- * as Kubernetes mounts secrets, only the owner of a file can.
+ * Anybody who can write to the directory could replace a key file with an older one. With the sticky bit, as Kubernetes mounts secrets,
+ * only the file's owner can.
  */
 function requireUnwritableByOthers(directory: string): void {
   const { mode } = statSync(directory);
@@ -163,8 +163,8 @@ export function writeSecretFile(file: string, contents: string): void {
 }
 
 /**
- * Gives the name of the key `name` to the key `next`, if that is there, and destroys the file of the old one. There is a key under that name at
- * every moment; what a killed process left half done, the next call completes. Flash memory may keep what is overwritten, encrypted.
+ * Renames the key `next`, if it exists, to `name`, and destroys the old key's file. A key exists under `name` at every moment, and the next
+ * call completes an interrupted rotation. Flash memory may retain the overwritten key, in encrypted form.
  */
 export function succeedKeyFile(directory: string, name: string, next: string): void {
   const [present, successor] = [keyFile(directory, name), keyFile(directory, next)];
@@ -178,11 +178,11 @@ export function succeedKeyFile(directory: string, name: string, next: string): v
 
 const keyFile = (directory: string, name: string): string => join(directory, `${name}.key`);
 
-/** What a killed process has left of the key that was there before. */
+/** Destroys the previous key's file, if a rotation has left it behind. */
 export function destroySpentKey(directory: string, name: string): void {
   const [present, spent] = [keyFile(directory, name), keyFile(directory, `${name}.spent`)];
   if (!existsSync(spent)) return;
-  // Killed before the rename: it is still another name of the present key.
+  // If the rotation was interrupted before the rename, this is still a hard link to the present key.
   if (statSync(spent).ino !== statSync(present).ino) overwrite(spent);
   unlinkSync(spent);
   syncDirectoryNow(dirname(spent));

@@ -1,4 +1,4 @@
-/** One passphrase, many encodings: editors, keyboards and programs differ in the bytes that they make of the same text. */
+/** Normalises passphrases and checks their strength. Editors, keyboards and programs encode the same text as different bytes. */
 
 import { textOf } from '../files/named-file.js';
 
@@ -11,13 +11,13 @@ const hasMark = ([first, second, third]: Uint8Array): boolean =>
   (first === 0xfe && second === 0xff) ||
   (first === 0xef && second === 0xbb && third === 0xbf);
 
-/** The passphrase as somebody would type it, in UTF-8: without the marks of the editor that saved it. */
+/** The passphrase as somebody would type it, in UTF-8, without the byte order mark and line end that an editor added. */
 export const typedPassphrase = (passphrase: Uint8Array): Uint8Array =>
   hasMark(passphrase) ? Buffer.from(textOf(passphrase).replace(/\r?\n$/, '')) : passphrase;
 
 /**
- * What another program may have made of the same passphrase, the most likely first: macOS takes accents apart in some places, and
- * earlier versions of this program took the mark of an editor for a part of the passphrase.
+ * The encodings that other programs may have used for this passphrase, the most likely first. macOS sometimes decomposes accents, and
+ * earlier versions of this program kept the byte order mark.
  */
 export function passphraseSpellings(passphrase: Uint8Array): readonly Uint8Array[] {
   const typed = typedPassphrase(passphrase);
@@ -27,7 +27,7 @@ export function passphraseSpellings(passphrase: Uint8Array): readonly Uint8Array
   return all.filter((each, i) => all.findIndex((other) => Buffer.compare(each, other) === 0) === i);
 }
 
-/** NIST SP 800-63B asks this length of a password that is the only factor, as it is for whoever has copied a key file. */
+/** NIST SP 800-63B requires this length for a single-factor password, which a passphrase is once the key file has been copied. */
 const MIN_CHARACTERS = 15;
 const MIN_DIFFERENT = 6;
 
@@ -46,7 +46,7 @@ export function weaknessOf(passphrase: Uint8Array): string | null {
   return (text + text).indexOf(text, 1) < text.length ? 'it repeats a shorter text' : null;
 }
 
-/** Null for bytes that are no UTF-8. */
+/** Null if the bytes are not valid UTF-8. */
 export function textIn(bytes: Uint8Array): string | null {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

@@ -21,7 +21,7 @@ export interface Pkcs12Contents {
   readonly key: KeyObject;
   /** The certificate of the key. */
   readonly certificate: Certificate;
-  /** The others in the file. */
+  /** The other certificates in the file. */
   readonly authorities: readonly Certificate[];
 }
 
@@ -72,7 +72,7 @@ function openContainer(file: Uint8Array, passphrase: Uint8Array, name: string): 
   );
 }
 
-/** As text, and as OpenSSL before 1.1.0 read it: each byte as one character. */
+/** The candidate passwords: each spelling as text, and with each byte as one character, as OpenSSL before 1.1.0 read it. */
 function textsOf(passphrase: Uint8Array): readonly string[] {
   const spellings = passphraseSpellings(passphrase);
   const texts = spellings.flatMap((bytes) => textIn(bytes) ?? []);
@@ -115,7 +115,7 @@ function bagsIn(pfx: Asn1, content: string, text: string): readonly forge.pkcs12
   return found;
 }
 
-/** By node-forge, which takes one passphrase for a whole file: it is given a file with this part alone, whose MAC was verified. */
+/** Decrypts one part. node-forge takes one passphrase per file, so it gets a file with only this part; the MAC was verified before. */
 function bagsOf(pfx: Asn1, part: Asn1, password: string): readonly forge.pkcs12.Bag[] | null {
   const { create, toDer, Class, Type } = forge.asn1;
   const whole = create(Class.UNIVERSAL, Type.SEQUENCE, true, [part]);
@@ -134,7 +134,7 @@ function bagsOf(pfx: Asn1, part: Asn1, password: string): readonly forge.pkcs12.
   }
 }
 
-/** @throws TypeError where there is none */
+/** The ASN.1 element at this path. @throws TypeError if there is none */
 function child(from: Asn1, ...path: readonly number[]): Asn1 {
   return path.reduce((node, i) => {
     const next = Array.isArray(node.value) ? node.value[i] : undefined;

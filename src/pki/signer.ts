@@ -1,6 +1,6 @@
 /**
- * The interface between code that needs signatures and the place of the key. A software key signs at once; a key in a
- * PKCS#11 token can answer later through the same callback.
+ * The signing interface, which hides where a key is kept. A software key signs at once; a key in a PKCS#11 token can answer later through
+ * the same callback.
  */
 
 import { createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
@@ -77,7 +77,7 @@ export function rawEd25519(spki: Uint8Array): Uint8Array {
   return spki.slice(-32);
 }
 
-/** The two signing keys of a node, as its environment declares them. */
+/** Combines a node's issuing key and log key into the signer that its environment requires. */
 export function nodeSigner(
   issuing: Signer,
   log: Signer,

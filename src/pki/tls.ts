@@ -1,6 +1,6 @@
 /**
- * Mutual TLS for gRPC and for plain listeners, as the allow-list has it: TLS 1.3, AES-GCM, P-256 or P-384 on both sides,
- * a certificate of the cluster's root on both sides. Sessions are not resumed: every connection is verified anew.
+ * Mutual TLS for gRPC and plain listeners, as the allow-list requires: TLS 1.3, AES-GCM, and on both sides P-256 or P-384 and a certificate
+ * from the cluster's root. Sessions are not resumed, so every connection is verified anew.
  */
 
 import { constants } from 'node:crypto';
@@ -76,8 +76,7 @@ export function clientCredentials(material: TlsMaterial, expected: ExpectedPeer)
 }
 
 /**
- * In place of the DNS name check of node:tls: the identity in the certificate must be the expected one. Node calls it
- * only after the chain was verified.
+ * Replaces the DNS name check of node:tls: the certificate must carry the expected identity. Node calls it only after verifying the chain.
  */
 export function identityCheck(
   expected: ExpectedPeer,

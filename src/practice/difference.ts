@@ -1,4 +1,4 @@
-/** What changed from one text of the TAA policy to another, section by section. */
+/** Compares two texts of the TAA policy, section by section. */
 
 import { readSource, type Section } from './source.js';
 
@@ -8,7 +8,7 @@ export interface ChangedSection {
   readonly lines: readonly { readonly mark: '-' | '+'; readonly text: string }[];
 }
 
-/** Beyond so many pairs of lines, a section counts as written anew. */
+/** With more pairs of lines than this, a section is treated as completely rewritten. */
 const MAX_PAIRS = 4_000_000;
 
 export function differenceOf(older: string, newer: string): readonly ChangedSection[] {
@@ -19,7 +19,7 @@ export function differenceOf(older: string, newer: string): readonly ChangedSect
   });
 }
 
-/** By item or heading: the heading, then the lines that say something. */
+/** Maps each item or heading to its heading line, followed by its non-empty lines. */
 function sectionsOf(text: string): ReadonlyMap<string, readonly string[]> {
   const { title, sections } = readSource(text);
   const found = new Map<string, string[]>();
@@ -34,7 +34,7 @@ function sectionsOf(text: string): ReadonlyMap<string, readonly string[]> {
   return found;
 }
 
-/** All but a longest common subsequence. */
+/** The lines that are not part of a longest common subsequence. */
 function changedLines(was: readonly string[], is: readonly string[]): ChangedSection['lines'] {
   const width = is.length + 1;
   const isSmall = was.length * width <= MAX_PAIRS;

@@ -1,4 +1,4 @@
-/** A TAA policy to begin with: what the software does is said, what only the operator knows is marked. */
+/** The English draft of a TAA policy. It describes what the software does, and marks what the operator must fill in. */
 
 export const englishDraft = `# [FILL IN: name of the service] TAA policy
 

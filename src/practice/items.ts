@@ -5,7 +5,7 @@ import type { Language } from '../base/language.js';
 
 export interface Item extends Readonly<Record<Language, string>> {
   readonly id: string;
-  /** What it must take from the cluster: a number that was typed would stay when the policy changes. */
+  /** The variables that the item must use, because a typed number would become wrong when the cluster's policy changes. */
   readonly states: readonly VariableName[];
 }
 

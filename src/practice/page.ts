@@ -1,4 +1,4 @@
-/** A version of the TAA policy as one HTML file for any web server: nothing is loaded, nothing runs, and every text stays text. */
+/** Renders a version of the TAA policy as one self-contained HTML file, with no scripts or external resources and with all text escaped. */
 
 import { colours } from '../report/rendering/colours.js';
 import { civilFromDays } from '../time/utc-label.js';
@@ -45,7 +45,7 @@ th { font-weight: normal; color: ${colours.quiet}; }
 @media print { header, nav { display: none; } }
 `;
 
-/** Where the page of a version lies beside that of the newest, for ever. */
+/** The permanent file name of a version's page, in the same folder as the newest page. */
 export const pageName = (number: number): string => `version-${number}.html`;
 
 export function pageOf(version: Version): string {
@@ -110,7 +110,7 @@ function dayText(day: number, language: Language): string {
   return language === 'ja' ? `${year} 年 ${month} 月 ${ofMonth} 日` : `${year}-${two(month)}-${two(ofMonth)}`;
 }
 
-/** A line that is not empty goes on with the paragraph or the item of a list before it. */
+/** A non-empty line continues the preceding paragraph or list item. */
 function blocksOf({ lines }: Section, language: Language): readonly string[] {
   const blocks: { readonly tag: 'h3' | 'li' | 'p'; text: string }[] = [];
   let isOpen = false;

@@ -1,18 +1,18 @@
 /**
- * A TAA policy as people write it, one text for each language: a title (`# …`), then sections (`## …`) of paragraphs and lists (`- …`). A
- * section whose heading begins with the number of an item, such as D1.4, is that item. `{name}` stands for a value (./terms.ts), and two
- * braces for one.
+ * Parses and checks the source of a TAA policy, one text per language: a title (`# …`), then sections (`## …`) of paragraphs and lists (`-
+ * …`). A section whose heading begins with the number of an item, such as D1.4, is that item. `{name}` stands for a value (./terms.ts), and
+ * a doubled brace for the brace itself.
  */
 
 import { items } from './items.js';
 import { variableNames, variables, type Terms, type VariableName } from './terms.js';
 import type { Language } from '../base/language.js';
 
-/** Some hundred printed pages. */
+/** Enough for a few hundred printed pages. */
 export const MAX_SOURCE_BYTES = 1_000_000;
 
 export interface Fault {
-  /** From 1; 0 for what is missing. */
+  /** Counted from 1; 0 if the fault is that something is missing. */
   readonly line: number;
   readonly problem: string;
 }
@@ -23,9 +23,9 @@ interface Line {
 }
 
 export interface Section {
-  /** Null for a section of the operator's own. */
+  /** Null for an additional section that is not a required item. */
   readonly item: string | null;
-  /** Empty for what stands between the title and the first heading. */
+  /** Empty for the text between the title and the first heading. */
   readonly heading: string;
   readonly line: number;
   readonly lines: readonly Line[];
@@ -36,11 +36,11 @@ export interface Source {
   readonly sections: readonly Section[];
 }
 
-/** What only the operator can say: the drafts mark it like this. */
+/** Matches the marks that the drafts use for what the operator must fill in. */
 const blank = /\[\s*FILL IN|【\s*記入/i;
 const placeholder = /\{\{|\}\}|\{[^{}]*\}|[{}]/g;
 
-/** Input methods for Japanese type `＃`, `Ｄ１．４` and wide blanks. */
+/** Normalises the full-width characters that Japanese input methods produce, such as `＃`, `Ｄ１．４` and wide spaces. */
 const narrow = (text: string): string => text.normalize('NFKC');
 
 export function readSource(text: string): Source {
@@ -69,12 +69,11 @@ const variableIn = (found: string): VariableName | undefined =>
 const variablesIn = (lines: readonly Line[]): readonly VariableName[] =>
   lines.flatMap(({ text }) => (text.match(placeholder) ?? []).flatMap((found) => variableIn(found) ?? []));
 
-/** The values that it states. */
 export const statedBy = ({ sections }: Source): readonly VariableName[] => [
   ...new Set(sections.flatMap(({ lines }) => variablesIn(lines))),
 ];
 
-/** Everything that keeps it from being published, in the order of its lines. */
+/** All faults that prevent publication, in the order of the lines. */
 export function faultsOf({ title, sections }: Source): readonly Fault[] {
   const missing = items
     .filter(({ id }) => !sections.some(({ item }) => item === id))
@@ -126,7 +125,7 @@ function faultsOfLine(text: string): readonly string[] {
     );
 }
 
-/** The same text with the values in force. It has no faults. */
+/** Replaces the placeholders with the values in force. The text must have no faults. */
 export const filled = (text: string, terms: Terms, language: Language): string =>
   text.replace(placeholder, (found) => {
     const name = variableIn(found);

@@ -1,4 +1,4 @@
-/** What the TAA policy may take from the cluster instead of repeating it: `{limit}` in a text stands for the limit in force. */
+/** The cluster's values that a TAA policy can use as variables: `{limit}` in a text stands for the limit in force. */
 
 import type { AuditPolicy } from '../authority/model.js';
 import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
@@ -6,7 +6,7 @@ import { formatNs } from '../time/length-text.js';
 import { NS_PER_S } from '../time/types.js';
 import type { Language } from '../base/language.js';
 
-/** Lengths in ns. */
+/** Durations are in ns. */
 export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {
   readonly cluster: string;
   /** SHA-256 of the genesis, hexadecimal. */
@@ -14,19 +14,19 @@ export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidA
   readonly sites: readonly string[];
   readonly policyOid: string;
   readonly sourceName: string;
-  /** Empty: none is published. */
+  /** Empty if the source has no published OID. */
   readonly sourceOid: string;
   readonly taaAlarm: bigint;
   readonly taaStop: bigint;
   readonly suspensionNotice: bigint;
   readonly terminationNotice: bigint;
   readonly reportDay: number;
-  /** People who must sign what permits something. */
+  /** The number of people who must sign an order of the class `permits`. */
   readonly signatures: number;
 }
 
 interface Variable {
-  /** The same in every language and release: by this, a published policy is compared with the one in force. */
+  /** The canonical value, the same in every language and release. It is used to compare a published policy with the one in force. */
   readonly value: (terms: Terms) => string;
   readonly words: (value: string, language: Language) => string;
 }
@@ -61,7 +61,7 @@ const classNames: Readonly<Record<Exclude<RetentionClass, 'laboratory'>, Record<
 };
 const classes = Object.keys(classNames) as (keyof typeof classNames)[];
 
-/** A line of a list for each class. A new type of record in a class that was published changes no promise. */
+/** Renders one list item per retention class. The canonical value omits the record types, so a new type does not outdate a policy. */
 const retention: Variable = {
   value: () => classes.map((name) => `${name} ${retentionClasses[name].minimumYears}`).join(', '),
   words: (_value, language) =>
@@ -101,6 +101,9 @@ export const variables = {
 export type VariableName = keyof typeof variables;
 export const variableNames = Object.keys(variables) as readonly VariableName[];
 
-/** @param stated values by name, as a version was filled @returns the names of those that are others now */
+/**
+ * @param stated the values, by name, with which a version was filled
+ * @returns the names of the values that have changed since
+ */
 export const outdatedIn = (stated: ReadonlyMap<string, string>, terms: Terms): readonly VariableName[] =>
   variableNames.filter((name) => stated.has(name) && stated.get(name) !== variables[name].value(terms));

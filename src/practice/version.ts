@@ -1,6 +1,7 @@
 /**
- * A published version of the TAA policy: a document of the register. Its entry names the newest version first, then its page; each
- * version names the one before. It holds what was written and what that became, so that no later program can change what it says.
+ * A published version of the TAA policy, stored as a document of the register. The register entry names the newest version first, then its
+ * page; each version names the one before. A version holds both the source and the filled text, so that no later program can change what it
+ * says.
  */
 
 import { languages } from '../authority/subscribers/details.js';
@@ -13,23 +14,23 @@ import type { Language } from '../base/language.js';
 
 export interface PracticeText {
   readonly language: Language;
-  /** As it was written, with the names of its values. */
+  /** The text as it was written, with placeholders. */
   readonly source: string;
-  /** With the values. */
+  /** The text with the placeholders filled in. */
   readonly text: string;
 }
 
-/** A line of the history that every page ends with. */
+/** One row of the revision history at the end of every page. */
 export interface Revision {
   readonly number: number;
-  /** The day in Japan from which it is in force. */
+  /** The day, in Japanese time, from which the version is in force. */
   readonly from: Day;
   /** What changed, in the operator's words. */
   readonly summary: string;
 }
 
 export interface Version extends Revision {
-  /** Where everybody can read it. */
+  /** The public address of the version's page. */
   readonly url: string;
   readonly texts: readonly PracticeText[];
   /** The values that it states, by name. */
@@ -39,7 +40,7 @@ export interface Version extends Revision {
 }
 
 export interface RegisteredVersion extends Version {
-  /** Names of documents: its page, and the version before. */
+  /** The document hashes of this version's page and of the previous version. */
   readonly page: Uint8Array;
   readonly before: Uint8Array | null;
 }
@@ -48,7 +49,7 @@ export const MAX_SUMMARY = 500;
 export const MAX_URL = 2_000;
 const MAX_VERSIONS = 10_000;
 
-/** @param sources without faults */
+/** @param sources the texts, which must have no faults */
 export function nextVersion(
   last: Version | null,
   said: Pick<Version, 'from' | 'summary' | 'url'>,

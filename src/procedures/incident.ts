@@ -12,7 +12,7 @@ import { recordAt } from '../operator/orders/proposal.js';
 import type { KnownEntry } from '../operator/register/entries.js';
 import { commonOf, fieldsOf } from '../authority/records/index.js';
 
-/** What led up to it belongs to its timeline; and a clock is found out only some time after it went wrong. */
+/** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
 export const BEFORE = 600n * NS_PER_S;
 
 interface Cause {
@@ -34,7 +34,7 @@ export async function causeOf(connection: Connection, { opened }: KnownEntry): P
 
 export const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
-/** An entry of the register causes no doubt. These are the doubts of the record that began it, or else those that fall into its time. */
+/** An entry causes no doubt itself. These are the doubts of the record that opened it, or else those that overlap its period. */
 export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
   const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));

@@ -15,7 +15,7 @@ import { fingerprintOf, firstMembers } from '../operator/answers.js';
 import { unitsOf } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 
-/** A key, and the certificate with which it was given, if it was. */
+/** A public key, with its certificate if one was given. */
 export interface GivenKey {
   readonly spki: Uint8Array;
   readonly certificate: Uint8Array | null;
@@ -32,11 +32,14 @@ interface Holders {
 interface Step {
   readonly order: Order;
   readonly details: Details | null;
-  /** Whom it restricts. */
+  /** Whom the order restricts. */
   readonly whom: string;
 }
 
-/** Before any order is given: an older cluster knows only some of them. @returns the state machine version and the cluster time */
+/**
+ * Checks the version before any order is submitted, because an older cluster knows only some of the orders.
+ * @returns the state machine version and the cluster time
+ */
 export async function requireKnown({
   connection,
 }: Connected): Promise<{ readonly version: number; readonly now: bigint }> {
@@ -84,7 +87,7 @@ async function keyInFile(file: string): Promise<GivenKey> {
   const { publicKeyIn } = await import('../operator/issuing.js');
   const [first] = found;
   if (first === undefined) return { spki: publicKeyIn(file), certificate: null };
-  // In a chain, the others issued it.
+  // In a chain, pick the leaf certificate: the one that issued none of the others.
   const holders = found.filter(({ subject }) => found.every((other) => !equalBytes(other.issuer, subject)));
   const [holder = first, another] = holders;
   if (another !== undefined && !equalBytes(another.spki, holder.spki))
@@ -111,7 +114,10 @@ export async function holdersOf(connected: Connected, spki: Uint8Array): Promise
   };
 }
 
-/** The cluster cannot tell by itself which units or former issuing keys had the key. The report never waits for the whole log to be read. */
+/**
+ * Finds the units and former issuing keys that had the key, which the cluster cannot tell by itself. It uses only the index, so that the
+ * report never waits for a scan of the whole log.
+ */
 export async function usesOf(
   { connection }: Connected,
   spki: Uint8Array,
@@ -139,11 +145,14 @@ function unreadable(error: unknown): null {
 export interface Done {
   readonly command: string;
   readonly whom: string;
-  /** Null: it had been reported before. */
+  /** Null if the key had been reported before. */
   readonly committed: Committed | null;
 }
 
-/** Each order is told apart on record, and can be given again if this command is interrupted. Whoever reports their own key is the last. */
+/**
+ * Plans separate orders, each of which can be repeated if this command is interrupted. A person who reports their own key is suspended
+ * last.
+ */
 export async function stepsAgainst(
   connected: Connected,
   { devices, units, people }: Holders,
@@ -188,7 +197,7 @@ function reportedBefore(error: unknown): null {
   throw error;
 }
 
-/** The device keeps its other time-stamping units. */
+/** Removes only the time-stamping units that have this key from the device. */
 async function withoutUnit(connected: Connected, device: string, spki: Uint8Array): Promise<Step> {
   const { detailsOf } = await import('../operator/ordering.js');
   const { encodeUnits } = await import('../verify/moment/units.js');
@@ -212,7 +221,10 @@ interface RequestFlags {
   readonly privateKeyPassphraseFile?: string | undefined;
 }
 
-/** Null for a certificate of the cluster's own authority, which the cluster refuses by itself. Made before anything is ordered. */
+/**
+ * Prepares the revocation request before any order is submitted. Null for a certificate of the cluster's own CA, which the cluster refuses
+ * by itself.
+ */
 export async function requestFor(
   { connection, credentials }: Connected,
   { certificate, spki }: GivenKey,
@@ -244,7 +256,7 @@ export async function requestFor(
   return { files, write: () => writeTogether(made, out) };
 }
 
-// ---- what is told --------------------------------------------------------------------------------------------------
+// ---- output --------------------------------------------------------------------------------------------------------
 
 export interface Findings {
   readonly doubts: readonly Doubt[];
@@ -253,7 +265,7 @@ export interface Findings {
   readonly unpublished: string | null;
 }
 
-/** The doubts about the key as they now stand, also if it had been reported before. Null if the log cannot be searched. */
+/** The present doubts about the key, even if it had been reported before. Null if the log cannot be searched. */
 export async function findingsOf({ connection }: Connected, spki: Uint8Array): Promise<Findings | null> {
   const { certificatesInDoubt } = await import('../auditor/evidence/certificates-in-doubt.js');
   const { doubtsFromIndex } = await import('../auditor/evidence/doubts-from-log.js');

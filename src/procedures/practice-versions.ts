@@ -1,4 +1,4 @@
-/** The TAA policy as the cluster has it, the values that it may state, and the files in which people write it. */
+/** Reads the TAA policy: its published versions, the cluster's values that it may state, and its source files. */
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,10 +19,13 @@ export type Written = Omit<PracticeText, 'text'>;
 export const fileOf = (directory: string, language: Language): string =>
   join(directory, `policy.${language}.md`);
 
-/** So many faults are listed: a file of another kind has one in every line. */
+/** How many faults are listed at most; a file of the wrong kind has one in every line. */
 const SHOWN = 60;
 
-/** @param tell gets a line for each fault @throws CliError unless the directory has a policy that can be published */
+/**
+ * @param reportFault called with one line for each fault
+ * @throws CliError unless the directory has a policy that can be published
+ */
 export function writtenIn(directory: string, tell: (fault: string) => void): readonly Written[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw usageError(`${directory} is no directory; name the one of taactl practice draft`);
@@ -83,7 +86,7 @@ export async function termsOf({ connection }: Connected): Promise<Terms> {
 
 export interface Published {
   readonly entry: KnownEntry;
-  /** Null if the entry's first document is no version, or was erased. */
+  /** Null if the entry's first document is not a version, or was erased. */
   readonly newest: RegisteredVersion | null;
 }
 
@@ -98,7 +101,10 @@ export async function publishedIn(connected: Connected): Promise<Published | nul
   return { entry, newest: isThere ? decodeVersion(await fetchDocument(connected.connection, first)) : null };
 }
 
-/** Newest first, down to this number. @throws CliError if there is none */
+/**
+ * The versions from the newest down to `oldest`.
+ * @throws CliError if none is published
+ */
 export async function versionsIn(
   connected: Connected,
   oldest = 1,

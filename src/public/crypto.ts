@@ -1,6 +1,6 @@
 /**
- * What src/base/crypto.ts is in a browser: scripts/bundle.js puts this file in its place. Both must give the same answers, so
- * the rules are those of OpenSSL wherever the standards leave a choice. Only public values pass through here.
+ * The browser's replacement for src/base/crypto.ts, substituted by scripts/bundle.js. Both must give the same results, so this file follows
+ * OpenSSL wherever the standards leave a choice. It handles public values only.
  */
 
 import { ed25519 } from '@noble/curves/ed25519.js';
@@ -67,7 +67,7 @@ interface EcKey {
 
 type Key = RsaKey | EcKey | { readonly type: 'ed25519'; readonly point: Uint8Array };
 
-/** False also for a key or a signature that cannot be read. */
+/** Parses the key and runs the check. Returns false if the key or the signature is malformed. */
 function withKey(spki: Uint8Array, holds: (key: Key) => boolean): boolean {
   try {
     const key = keyOf(spki);
@@ -101,7 +101,7 @@ function keyOf(spki: Uint8Array): Key | null {
   }
 }
 
-/** Either of the two values of s holds. */
+/** Accepts both the low and the high value of s. */
 const isEcdsaSigned = (
   { curve, point }: EcKey,
   hash: OfNode.TokenHash,
@@ -170,8 +170,8 @@ const mgf1 = (hash: OfNode.TokenHash, seed: Uint8Array, length: number): Uint8Ar
   );
 
 /**
- * RFC 8032, 5.1.7, without the cofactor. The library's own verification multiplies by it, and so would accept lines that a
- * dishonest node can make and that every node refuses.
+ * RFC 8032, 5.1.7, without the cofactor. The library's own verification multiplies by it, and so would accept cosignatures that a dishonest
+ * node can craft and that every node refuses.
  */
 function isEd25519Signed(key: Uint8Array, [message, signature]: Signed): boolean {
   const { Point } = ed25519;

@@ -1,4 +1,4 @@
-// Puts answers on a page. Strings become text nodes and nothing else, so what a file holds is never markup.
+// Renders answers into the page. Strings only ever become text nodes, so file contents cannot inject markup.
 /* global document, navigator, location, addEventListener */
 
 import { toneMarks } from './page-words.js';
@@ -10,12 +10,15 @@ export function element(tag, attributes, ...children) {
   return made;
 }
 
-/** The one that the address names, or else the browser's. */
+/** The language in the URL's fragment, or else the browser's language. */
 export const language = () =>
   ['en', 'ja'].find((one) => location.hash === `#${one}`) ??
   (navigator.language.startsWith('ja') ? 'ja' : 'en');
 
-/** Draws now, and again whenever the language changes. @param words for the elements that name one in data-words */
+/**
+ * Draws now, and again whenever the language changes.
+ * @param words the messages for elements with a data-words attribute
+ */
 export function inLanguage(words, draw) {
   const translate = () => {
     document.documentElement.lang = language();
@@ -49,7 +52,7 @@ function lineOf({ label, text, tone = 'plain', exact }) {
 
 let shown = '';
 
-/** Only what has changed is drawn, because a screen reader reads it out each time. */
+/** Redraws only when the answer has changed, because a screen reader announces every redraw. */
 export function show(answer) {
   const next = JSON.stringify([language(), answer]);
   if (next === shown) return;

@@ -1,6 +1,6 @@
 /**
- * What follows from the files that somebody gave to the page. It makes the calls of `taactl cert verify`; but no flag says here
- * which file is which, so each is recognised by what it holds.
+ * Verifies the files that a visitor gave to the page, with the same calls as `taactl cert verify`. No flags say which file is which, so
+ * each is recognised by its contents.
  */
 
 import { withoutArmour } from '../base/base64.js';
@@ -24,7 +24,7 @@ import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../ver
 import { decodeReceipt } from '../verify/log/receipt.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
-/** As `taactl` limits a genesis and evidence. */
+/** The same limit as `taactl` sets for a genesis and for evidence. */
 export const MAX_FILE_BYTES = 10_000_000;
 
 export type FileKind =
@@ -52,7 +52,7 @@ export interface Question {
   readonly published: string;
 }
 
-/** What the visitor has yet to give, or to take away. It says nothing about the evidence. */
+/** What the visitor must add, remove or correct. It is no verdict on the evidence. */
 export type Lack =
   | 'knownFiles'
   | 'evidence'
@@ -64,7 +64,7 @@ export type Lack =
   | 'readableHash';
 
 export interface Trusted extends VerifiedGenesis {
-  /** Its hash is the one that the visitor typed. */
+  /** True if the visitor typed a hash and the genesis matches it. */
   readonly isCompared: boolean;
 }
 
@@ -112,7 +112,7 @@ const filesOf = ({ files }: Question, ...kinds: readonly FileKind[]): readonly U
 export function examine(question: Question): Finding {
   const count = (...kinds: readonly FileKind[]): number => filesOf(question, ...kinds).length;
   const audits = count('receipt', 'bracket', 'certificate');
-  // A file that is not understood may be the very one that was meant: a yes for the others would be taken for its own.
+  // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
   if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
   const isCrowded = count('status') > 0 && audits + count('token', 'doubts') > 0;

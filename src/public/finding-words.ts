@@ -1,4 +1,4 @@
-/** A finding in sentences: the answer first, then what it rests on. */
+/** Turns a verification outcome into text: the answer first, then the evidence for it. */
 
 import { hexOf } from '../base/bytes.js';
 import { taiNs, type TaiNs } from '../time/types.js';
@@ -65,7 +65,7 @@ export function refusalOf(refusal: Refusal): Presentation {
   };
 }
 
-/** Anybody can make a genesis, and evidence under it: no answer goes without saying so, and one about evidence says it first. */
+/** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
 function underGenesis(
   answer: Presentation,
   { genesis, hash, isCompared }: Trusted,

@@ -1,4 +1,4 @@
-/** Why the page cannot answer yet, for a reader who knows nothing of logs. */
+/** Messages that explain to a lay reader why the page cannot answer yet. */
 
 import { said, type Said } from '../verify/answer/text.js';
 import type { FileKind, Lack } from './examination.js';

@@ -1,4 +1,4 @@
-/** The words around the answers. */
+/** The static messages of the public pages. */
 
 import { said } from '../verify/answer/text.js';
 
@@ -39,7 +39,7 @@ export const statusWords = {
   ),
 } as const;
 
-/** For those who do not see colours. */
+/** Symbols for readers who cannot distinguish the colours. */
 export const toneMarks = { good: '✓', doubt: '!', bad: '✕', plain: '' } as const;
 
 export const brokenWords = [

@@ -1,4 +1,4 @@
-/** The two pages as whole HTML files. Each holds all that it needs, and its policy lets it load and send nothing. */
+/** Builds the two public pages as self-contained HTML files, whose content security policy forbids all network access. */
 
 import { readFileSync } from 'node:fs';
 import { toBase64 } from '../base/base64.js';
@@ -15,7 +15,7 @@ const allowed = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(tex
 
 const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
 
-/** @param body markup of this file: nothing that somebody else wrote gets here but as Base64 */
+/** @param body markup from this file; external data may be included only as Base64 */
 function page(title: string, scriptName: string, about: string, body: string): string {
   const [script, style] = [bundled(scriptName), bundled('page.css')];
   const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
@@ -62,7 +62,10 @@ ${answer}
 </main>`,
   );
 
-/** @param signed the file of `status` @param genesis the file, as it was signed */
+/**
+ * @param signed the signed status file
+ * @param genesis the signed genesis file
+ */
 export function statusPage(status: PublicStatus, signed: string, genesis: Uint8Array): string {
   const [state, age] = statusSentences(status);
   const rest = joined(age, statusWords.unchecked);

@@ -1,4 +1,4 @@
-// The script of the status page. It shows what it has verified, so nothing there can lie outside the signature.
+// The script of the status page. It shows only data that it has verified against the signature.
 /* global document, setInterval */
 
 import { fromBase64 } from '../base/base64.js';
@@ -19,5 +19,5 @@ const draw = () => show(answerOf(finding, now()));
 
 document.querySelector('footer').hidden = finding.is !== 'status';
 inLanguage(statusWords, draw);
-// A page that stays open goes stale, too.
+// Redraw regularly, because the status can go stale while the page is open.
 setInterval(draw, 1000);

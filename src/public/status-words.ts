@@ -1,4 +1,4 @@
-/** A verified status in sentences. It says what was, and when; about the present only while it is fresh. */
+/** Turns a verified status into text. It makes claims about the present only while the status is fresh. */
 
 import { taiFromDate } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
@@ -15,7 +15,7 @@ import {
 } from '../verify/answer/text.js';
 import type { PublicStatus, ServiceState, SiteState, VerifiedStatus } from './status.js';
 
-/** By so much the clock of a visitor may be slow without being remarked on. */
+/** How far a visitor's clock may be slow before the page warns about it. */
 const SLOW_CLOCK = 300n * NS_PER_S;
 
 const taiOf = (seconds: number): TaiNs => taiFromDate(seconds * 1000);
@@ -44,7 +44,7 @@ const siteWords: Readonly<Record<SiteState, readonly [Tone, Said]>> = {
   silent: ['bad', said('No answer.', '応答がありません。')],
 };
 
-/** When it was made and how long it holds: for readers whose browser runs no script, too. */
+/** The state and its period of validity as sentences, also shown by browsers that run no scripts. */
 export function statusSentences({ service, made, stale }: PublicStatus): readonly [state: Said, age: Said] {
   const [from, until] = [when(made), when(stale)];
   return [

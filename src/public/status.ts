@@ -1,6 +1,6 @@
 /**
- * The status for everybody, as a signed file (docs/reference/formats.md, "Status for everybody"). One of the staff signs what the nodes told them.
- * The type has no place for a TSA, a subscriber or anybody's own words, so none can get out.
+ * Signs and verifies the public status file (docs/formats.md, "Status for everybody"). A staff member signs what the nodes reported. The
+ * type has no field for a TSA, a subscriber or free text, so none of these can leak.
  */
 
 import { fromBase64, toBase64 } from '../base/base64.js';
@@ -29,11 +29,11 @@ export interface PublicStatus {
   /** Hash of the genesis, in hex. */
   readonly genesis: string;
   readonly made: number;
-  /** From then on it says nothing about the present. */
+  /** The time from which the status is out of date. */
   readonly stale: number;
   readonly service: ServiceState;
   readonly sites: readonly { readonly site: string; readonly state: SiteState }[];
-  /** Of a site, or with null of the whole service. */
+  /** `site` is null for an interruption of the whole service. */
   readonly interruptions: readonly {
     readonly site: string | null;
     readonly from: number;
@@ -47,7 +47,7 @@ export interface VerifiedStatus extends PublicStatus {
   readonly signer: Identity;
 }
 
-/** So that a key that is stolen after its certificate has ended cannot sign for today. */
+/** Limits freshness, so that a key stolen after its certificate expired cannot sign a current status. */
 export const MAX_FRESH_SECONDS = 86_400;
 
 const FORMAT = 'taa status v1';
@@ -55,7 +55,7 @@ const FORMAT = 'taa status v1';
 const LAST_SECOND = 253_402_300_799 - 86_400;
 const staff: readonly Role[] = ['admin', 'operator', 'security-officer', 'auditor'];
 
-/** The same key signs orders, which begin otherwise. */
+/** The prefix is a domain separator, because the same key also signs orders. */
 const toBeSigned = (status: string): Uint8Array => concat([bytesOf(`${FORMAT}\0`), bytesOf(status)]);
 
 /** @param chain DER certificates, the signer's first */
@@ -156,7 +156,7 @@ function verified(file: Uint8Array, { genesis, hash }: VerifiedGenesis): Verifie
     nodeVerifier,
   );
   const signer = parseIdentity(leaf.uris.join(' '));
-  // The same authority certifies TSAs and their people.
+  // The role must be checked, because the same authority also certifies TSAs and subscribers' users.
   if (signer.clusterId !== genesis.clusterId || !staff.includes(signer.role))
     throw new StatusError(`${leaf.uris.join(' ')} is not of the staff of ${genesis.clusterId}`);
   return { ...status, ok: true, signer };

@@ -1,4 +1,4 @@
-// The script of verify.html: takes files, and shows what follows from them.
+// The script of verify.html: accepts files and shows the result of verifying them.
 /* global document, addEventListener, TextDecoder */
 
 import { equalBytes } from '../base/bytes.js';
@@ -17,7 +17,7 @@ async function read(file) {
   const without = (kind) => ({ name: file.name, kind, bytes: new Uint8Array(0) });
   try {
     if (file.size > MAX_FILE_BYTES) {
-      // A signed PDF is named as one, whatever its size.
+      // Recognise a PDF as such, whatever its size.
       const head = new Uint8Array(await file.slice(0, 1024).arrayBuffer());
       return new TextDecoder().decode(head).includes('%PDF-')
         ? { name: file.name, ...recognise(head) }
@@ -57,7 +57,7 @@ function answer() {
   try {
     show(answerOf(examine({ files, at: at.value, published: published.value }), now));
   } catch (error) {
-    // The answer to the files before must not stay.
+    // Replace the previous answer, which was about other files.
     show({ tone: 'doubt', title: brokenWords[0], lead: brokenWords[1], sections: [] });
     throw error;
   }
@@ -70,7 +70,7 @@ function draw() {
 
 chosen.addEventListener('change', () => {
   void add([...chosen.files]);
-  // So that a file that was removed can be chosen again.
+  // Reset the input, so that a removed file can be chosen again.
   chosen.value = '';
 });
 for (const field of [at, published]) field.addEventListener('change', answer);
@@ -79,7 +79,7 @@ form.addEventListener('submit', (event) => {
   answer();
   document.getElementById('verdict').scrollIntoView({ block: 'nearest' });
 });
-// On the whole window: a file that is dropped beside the field would replace the page.
+// Listen on the whole window: a file dropped beside the field would otherwise replace the page.
 addEventListener('dragover', (event) => event.preventDefault());
 addEventListener('drop', (event) => {
   if (event.dataTransfer.files.length === 0) return;

@@ -1,6 +1,6 @@
 /**
- * Reading and writing the primitives of the wire format. The reader is total: past the end, or on a malformed
- * number, it remembers the failure and goes on with zeros, so that the caller checks once, at the end.
+ * Reads and writes the primitives of the wire format. The reader never throws: past the end, or on a malformed number, it remembers the
+ * failure and returns zeros, so that the caller checks once, at the end.
  *
  * Numbers are LEB128 varints below 2^53 in their shortest form; names are a length byte and a–z, 0–9, '-'.
  */

@@ -20,7 +20,7 @@ import { logIndex, type Entry, type EntryKind, type LogIndex, type NodeId, type 
 
 export const CODEC_VERSION = 2;
 
-/** Who speaks: what stands at the head of all its messages. */
+/** The identity of a sender, which is in the header of all its messages. */
 export interface Sender {
   readonly tag: ClusterTag;
   readonly id: NodeId;
@@ -57,7 +57,7 @@ const entryKinds: readonly EntryKind[] = ['command', 'noop', 'config'];
 
 const INCARNATION_BYTES = 16;
 const HEADER_MAX_BYTES = 2 + TAG_BYTES + INCARNATION_BYTES + NAME_MAX_BYTES + VARINT_MAX_BYTES;
-/** Of any message without payloads: at most four numbers, a name and some flags. */
+/** The bound for any message without payloads: at most four numbers, a name and some flags. */
 const FIELDS_MAX_BYTES = 4 * VARINT_MAX_BYTES + NAME_MAX_BYTES + 8;
 const ENTRY_MAX_BYTES = 1 + VARINT_MAX_BYTES + 8 + VARINT_MAX_BYTES;
 
@@ -80,7 +80,7 @@ const index = numberField<LogIndex>();
 const term = numberField<Term>();
 const count = numberField<number>();
 
-/** As one byte, the place in a list. */
+/** Encodes a value as one byte: its position in a list. */
 const oneOf = <T>(values: readonly [T, ...T[]]): Field<T> => ({
   write: (writer, value) => writer.byte(values.indexOf(value)),
   read: (reader) => {
@@ -126,7 +126,7 @@ const payloads: Field<readonly Uint8Array[]> = {
 type Of<K extends MessageKind> = Extract<Message, { readonly kind: K }>;
 
 interface Layout<K extends MessageKind> {
-  /** On the wire; never reused. */
+  /** The number of the message kind on the wire; never reused. */
   readonly number: number;
   readonly write: (writer: Writer, message: Of<K>) => void;
   readonly read: (reader: Reader, term: Term) => Omit<Of<K>, 'kind' | 'term'> | null;
@@ -260,7 +260,7 @@ function writeAppend(writer: Writer, append: Append): void {
   }
 }
 
-/** In the year 2116. What the state machine adds to a stamp must fit into 64 bits too, whoever leads. */
+/** The latest cluster time, in the year 2116. A stamp plus whatever the state machine adds to it must fit into 64 bits. */
 export const MAX_TIME = 1n << 62n;
 
 function readAppend(reader: Reader, ofTerm: Term): Omit<Append, 'kind' | 'term'> | null {

@@ -14,9 +14,9 @@ export interface ConfiguredParticipant {
 }
 
 export interface DescribedConfiguration {
-  /** While the change is under way, those that it leads to. */
+  /** The voters; during a change, the incoming ones. */
   readonly voters: readonly ConfiguredParticipant[];
-  /** While the change is under way, those that it leads away from; null otherwise. */
+  /** The outgoing voters during a change; otherwise null. */
   readonly outgoing: readonly string[] | null;
   readonly learners: readonly (ConfiguredParticipant & { readonly kind: 'staging' | 'standby' })[];
 }
@@ -51,7 +51,7 @@ export interface ApplicableEntry {
   readonly configuration?: DescribedConfiguration;
 }
 
-/** Null for an entry that says nothing to a state machine. @throws MembershipFormatError */
+/** Returns null for a noop, which the state machine does not need. @throws MembershipFormatError */
 export function applicable({ index, term, time, kind, payload }: Entry): ApplicableEntry | null {
   if (kind === 'noop') return null;
   const entry = { index, term, time: taiNs(time), payload };

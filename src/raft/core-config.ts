@@ -1,4 +1,4 @@
-/** What the core is configured with, from the options of its host: checked, with the default limits filled in. */
+/** Builds the core's configuration from the host's options: checks them and fills in the default limits. */
 
 import { checkConfig, RaftConfigError, type CoreConfig } from './core/config.js';
 import { problemOf } from './core/membership/membership-rules.js';

@@ -1,4 +1,4 @@
-/** The public face of one consensus participant. Implemented by ./driver.ts; used by src/node. */
+/** The public API of one consensus participant. Implemented by ./driver.ts; used by src/node. */
 
 import type { DurNs, MonoNs, Timers } from '../time/types.js';
 import type { Membership, MembershipAt, MembershipTarget } from './membership.js';
@@ -43,7 +43,7 @@ export type ProposeResult =
   /** The leader changed or a message was lost: the entry may or may not commit. */
   | { readonly status: 'unknown' };
 
-/** What became of a membership change. */
+/** The result of a membership change. */
 export type ChangeResult =
   /** The new membership stands: its entry, the last of the change, is committed and applied on this node. */
   | { readonly status: 'applied'; readonly index: LogIndex }
@@ -61,9 +61,9 @@ export type ChangeRefusal =
   | 'notYet'
   /** The target is not a membership that may follow this one; `problem` says why. */
   | 'illegal'
-  /** No majority of the voters to be is heard: the change could not be finished. */
+  /** No majority of the future voters is heard: the change could not be finished. */
   | 'noQuorum'
-  /** A voter to be is not caught up: let it be a staging learner, which the leader makes a voter by itself. */
+  /** A future voter has not caught up. Add it as a staging learner, which the leader promotes by itself. */
   | 'notCaughtUp';
 
 export type ReadResult =
@@ -81,7 +81,7 @@ export interface MembershipStatus {
   /** False while it may still be rolled back. */
   readonly committed: boolean;
   readonly membership: Membership;
-  /** The last one known to be committed. */
+  /** The last membership that is known to be committed. */
   readonly stable: MembershipAt;
 }
 
@@ -130,7 +130,7 @@ export interface RaftOptions {
   readonly id: NodeId;
   /** Messages of another cluster have no effect. */
   readonly clusterId: string;
-  /** Of this node's data directory. */
+  /** The id of this node's data directory. */
   readonly incarnation: Incarnation;
   readonly membership: KnownMembership;
   readonly store: RaftLogStore;
@@ -144,8 +144,8 @@ export interface RaftOptions {
   /** The last entry that the state machine has already applied durably; apply resumes after it. */
   readonly appliedIndex: LogIndex;
   /**
-   * The base of the snapshot from which the state machine was last installed, or null. If the log does not hold that
-   * entry, it is begun anew behind it: a crash between the two installations is made good by the next start.
+   * The base of the snapshot from which the state machine was last installed, or null. If the log does not hold that entry, it is restarted
+   * after it. So the next start completes an installation that a crash interrupted.
    */
   readonly installed?: LogBase | null;
   /** Cluster time for an entry about to be appended by this node as leader, or null while its clock cannot be trusted. */
@@ -180,11 +180,11 @@ export type RaftEvent =
   | { readonly kind: 'membership'; readonly status: MembershipStatus }
   /** Leader: a voter's durable log became shorter than what it had acknowledged in this term. */
   | { readonly kind: 'matchRegressed'; readonly peer: NodeId; readonly from: LogIndex; readonly to: LogIndex }
-  /** The same, of this node's own log: its leader says so. */
+  /** This node's own log has lost acknowledged entries, according to its leader. */
   | { readonly kind: 'tailLost'; readonly from: LogIndex; readonly to: LogIndex }
-  /** A member sent what no honest one can; it had no effect. `claim` completes "n4 …". */
+  /** A member sent a message that no honest node can send; it had no effect. `claim` is a phrase that follows the peer's name. */
   | { readonly kind: 'impossible'; readonly peer: NodeId; readonly claim: string }
-  /** Leader: a staging learner does not catch up; told once for every ten rounds, or spans without progress. */
+  /** Leader: a staging learner does not catch up. Reported after every ten slow rounds, or ten timeouts without progress. */
   | {
       readonly kind: 'learnerBehind';
       readonly peer: NodeId;
@@ -198,7 +198,7 @@ export type RaftEvent =
    * (told once, at start), or the leader's log is (repeated, about once a heartbeat).
    */
   | { readonly kind: 'snapshotNeeded'; readonly firstIndex: LogIndex }
-  /** This node gave up the front of its log. */
+  /** This node has trimmed the front of its log. */
   | { readonly kind: 'compacted'; readonly firstIndex: LogIndex; readonly durationNs: bigint }
   | { readonly kind: 'persisted'; readonly entries: number; readonly durationNs: bigint };
 
@@ -226,11 +226,14 @@ export interface Raft {
   readIndex(done: (result: ReadResult) => void): void;
   status(): RaftStatus;
   /**
-   * How far this node's ledger is durable (`synced`, an applied entry; never goes back within a life), and whether it
-   * holds every record since the birth. The log is trimmed no further.
+   * Reports how far this node's ledger is durable (`synced`, an applied entry; never decreases for one instance), and whether it holds
+   * every record since the bootstrap. The log is trimmed no further.
    */
   ledgerPosition(synced: LogIndex, complete: boolean): void;
-  /** Entries up to this applied one hold what must not be kept: they leave the disk as soon as the ledgers allow, with no trail. */
+  /**
+   * Discards the entries up to this applied one, which hold data that must not be kept, as soon as the ledgers allow. No trailing entries
+   * are spared.
+   */
   giveUp(to: LogIndex): void;
   stop(): void;
 }

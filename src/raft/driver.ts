@@ -61,7 +61,7 @@ class Driver implements Raft {
   readonly #gather = new PersistGather();
   /** Sequence of the outstanding write, or 0. */
   #writing = 0;
-  /** The next write waits until the messages of this turn have left. */
+  /** True while the next write waits for the messages of this turn of the event loop to be sent. */
   #writeHeld = false;
   /** Outstanding reads: a truncating write below their end waits, and a compaction above their start. */
   readonly #reads = new Set<{ readonly from: LogIndex; readonly to: LogIndex }>();
@@ -151,7 +151,7 @@ class Driver implements Raft {
     this.#newReads.push(request);
   }
 
-  /** Reads of one turn share one round of heartbeats, or one question to the leader. */
+  /** Reads from one turn of the event loop share one round of heartbeats, or one request to the leader. */
   #flushReads(): void {
     const requests = this.#newReads;
     this.#newReads = [];
@@ -201,7 +201,7 @@ class Driver implements Raft {
   #receive(from: NodeId, bytes: Uint8Array): void {
     if (this.#phase !== 'running') return;
     const decoded = decodeMessage(this.#tag, bytes);
-    // What is malformed, of another cluster, or sent in another's name has no effect.
+    // Ignore a message that is malformed, is from another cluster, or names another sender.
     if (!decoded.ok || decoded.from !== from) return;
     const { message } = decoded;
     const incarnation = this.#incarnationOf(from, decoded.incarnation);
@@ -239,7 +239,7 @@ class Driver implements Raft {
         this.#startWrite();
       }
     } catch (error) {
-      // A broken invariant, or an apply that threw: stop before anything is said on top of it.
+      // A broken invariant, or an apply that threw: stop before anything is sent on the basis of that state.
       this.#fail(asError(error));
     } finally {
       this.#draining = false;
@@ -332,7 +332,7 @@ class Driver implements Raft {
   #startWrite(): void {
     if (this.#writeHeld || this.#writing !== 0 || this.#gather.seq === 0 || !this.#isRunning()) return;
     const cut = this.#gather.truncateFrom;
-    // A read that was asked for before must not find its entries half gone.
+    // Wait for earlier reads, which must not find their entries half truncated.
     if (cut !== undefined) for (const { to } of this.#reads) if (to >= cut) return;
     const { seq, batch } = this.#gather.take();
     this.#writing = seq;
@@ -366,7 +366,7 @@ class Driver implements Raft {
     });
   }
 
-  /** In the background, beside writes and reads; only reads of what is about to go are waited for. */
+  /** Trims in the background, alongside writes and reads. It waits only for reads of the entries that it removes. */
   #startCompaction(): void {
     const to = this.#trimTo;
     if (to === null || !this.#isRunning()) return;
@@ -471,7 +471,7 @@ class Driver implements Raft {
   #fail(error: Error): void {
     if (this.#phase === 'stopped') return;
     this.#end();
-    // Before any caller is answered: one of them, such as a node that is stopping, might go on to write.
+    // Report the error before any caller is answered: a caller, such as a node that is stopping, might go on to write.
     this.#options.onFatal(error);
     this.#questions.end();
   }

@@ -55,7 +55,7 @@ export class PersistGather {
     return this.#truncateFrom;
   }
 
-  /** The batch to write, and an empty gather. */
+  /** Returns the batch to write, and starts an empty one. */
   take(): { readonly seq: number; readonly batch: LogBatch } {
     const batch = {
       ...(this.#hardState === undefined ? {} : { hardState: this.#hardState }),

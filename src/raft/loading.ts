@@ -14,14 +14,14 @@ import { lacksEntry, restartAfter } from './restart.js';
 import type { LogBase, LogImage } from './storage.js';
 import { logIndex, type Entry, type LogIndex } from './types.js';
 
-/** What a start reads at once. */
+/** The most bytes that one read fetches during a start. */
 const LOAD_READ_BYTES = 1 << 20;
 
 export type LoadOptions = Pick<RaftOptions, 'store' | 'appliedIndex' | 'installed' | 'membership'>;
 
 type Loaded = (error: Error | null, image?: CoreImage) => void;
 
-/** @param wanted asked whenever the store answers; once false, nothing more is done and `done` does not run */
+/** @param isWanted checked whenever the store answers; once it is false, loading stops and `done` does not run */
 export function loadCore(options: LoadOptions, wanted: () => boolean, done: Loaded): void {
   new Loading(options, wanted, done).begin();
 }
@@ -104,7 +104,7 @@ class Loading {
     });
   }
 
-  /** At least one entry comes. */
+  /** `done` receives at least one entry. */
   #read(from: LogIndex, to: LogIndex, done: (entries: readonly Entry[]) => void): void {
     this.#options.store.read(from, to, LOAD_READ_BYTES, (error, entries) => {
       if (!this.#wanted()) return;
@@ -121,7 +121,7 @@ class Loading {
   }
 }
 
-/** Whether a store's answer is a front, of at least one entry, of what was asked for. */
+/** Whether a store's answer is a non-empty prefix of the requested range. */
 export function isContiguous(entries: readonly Entry[], from: LogIndex, to: LogIndex): boolean {
   return (
     entries.length > 0 &&

@@ -66,16 +66,16 @@ export interface Retired {
 }
 
 export interface Membership {
-  /** The voters; while a change of voters is under way, those that it leads to. */
+  /** The voters; during a change of voters, the incoming ones. */
   readonly voters: readonly Voter[];
-  /** While a change of voters is under way (joint consensus): those that it leads away from, who must agree too. */
+  /** During a change of voters (joint consensus): the outgoing voters, of which a majority must agree too. Otherwise null. */
   readonly outgoing: readonly Voter[] | null;
   readonly learners: readonly Learner[];
-  /** Participants that were removed: what they say has no effect, and they cannot come back. The newest 64. */
+  /** The last 64 participants that were removed. Their messages have no effect, and they cannot come back. */
   readonly retired: readonly Retired[];
 }
 
-/** What a change asks for; the steps to it, and who thereby retires, are the leader's business. */
+/** The membership that a change asks for. The leader works out the steps to it, and who is retired. */
 export type MembershipTarget = Pick<Membership, 'voters' | 'learners'>;
 
 /** A membership and the log index of the entry that carries it; 0 for that of the genesis document. */
@@ -231,7 +231,7 @@ const incarnationPattern = /^[0-9a-f]{32}$/;
 
 export const isIncarnation = (text: string): boolean => incarnationPattern.test(text);
 
-/** @param bytes sixteen of them */
+/** @param bytes 16 bytes */
 export const incarnationOf = (bytes: Uint8Array): Incarnation => asIncarnation(hexOf(bytes));
 
 export function incarnationBytes(incarnation: Incarnation): Uint8Array {

@@ -1,9 +1,8 @@
 /**
- * Sends this node's messages: encodes them, and holds back those that assert a fact until the write
- * that makes it durable.
+ * Sends this node's messages: encodes them, and holds back those that assert a fact until the write that makes it durable.
  *
- * Invariant: a message leaves after every write up to the one it names; messages that wait for the same
- * write keep their order. After a crash nobody has heard anything that this node does not remember.
+ * Invariant: a message is sent after every write up to the one it names; messages that wait for the same write keep their order. So after a
+ * crash, no peer has been told anything that this node does not remember.
  */
 
 import { encodeMessage, type Sender } from './codec.js';
@@ -30,7 +29,7 @@ export class Outbox {
     this.#transport = transport;
   }
 
-  /** @returns whether it left; else it waits for its write */
+  /** @returns whether the message was sent; otherwise it waits for its write */
   post(one: Held): boolean {
     const leaves = one.after <= this.#persisted;
     if (leaves) this.#send(one.to, one.message);

@@ -1,6 +1,6 @@
 /**
- * The callers that wait for an answer. Each question has a number, and each callback
- * runs exactly once: with the result or, if consensus ends first, with "unknown".
+ * The callbacks of callers that wait for a result. Each request has a number, and each callback runs exactly once: with the result or, if
+ * consensus ends first, with "unknown".
  */
 
 import type { ChangeResult, ProposeResult, ReadResult } from './driver-api.js';
@@ -8,7 +8,7 @@ import type { Effect } from './core/effects.js';
 
 type Caller<Result> = (result: Result) => void;
 
-/** The effects that answer a question. */
+/** The effects that answer a caller's request. */
 export type AnswerEffect = Extract<Effect, { kind: 'answer' | 'changed' | 'read' | 'transferred' }>;
 
 export class Questions {
@@ -51,9 +51,9 @@ export class Questions {
     }
   }
 
-  /** Consensus has ended: what was asked may or may not have happened. */
+  /** Answers all requests when consensus has ended: they may or may not have taken effect. */
   end(): void {
-    // All are taken out before any callback runs: what a callback asks is a new question.
+    // Remove them all before any callback runs, because a callback may make a new request.
     const proposals = drain(this.#proposals);
     const transfers = drain(this.#transfers);
     const changes = drain(this.#changes);

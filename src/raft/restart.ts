@@ -12,7 +12,7 @@ export function lacksEntry(image: LogImage, { index, term }: LogBase): boolean {
   return index > image.lastIndex || image.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;
 }
 
-/** What to persist, and what the log is then. The vote is kept unless the term grows. */
+/** The batch to persist, and the resulting log. The vote is kept unless the term grows. */
 export function restartAfter(
   image: LogImage,
   base: LogBase,

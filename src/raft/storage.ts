@@ -18,7 +18,7 @@ export interface LogBatch {
 
 /** The entry before a log's first one: everything up to it was trimmed, or came as a snapshot. */
 export interface LogBase {
-  /** 0: nothing is missing. */
+  /** 0 if the log begins with the first entry. */
   readonly index: LogIndex;
   readonly term: Term;
   /** Cluster time of that entry. */
@@ -43,7 +43,7 @@ export function requireContiguous({ truncateFrom, entries }: LogBatch, first: nu
   });
 }
 
-/** The same for a compaction. @throws RangeError */
+/** Every store checks this before a compaction. @throws RangeError */
 export function requireBelowLast(to: number, last: number): void {
   if (to >= last) throw new RangeError(`entry ${to} is not below the last one`);
 }

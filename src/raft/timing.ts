@@ -6,9 +6,8 @@ import type { RaftLimits, TimingProfile } from './driver-api.js';
 const milliseconds = (value: bigint): TimingProfile['heartbeat'] => durNs(value * NS_PER_MS);
 
 /**
- * Sites a few milliseconds apart. A single fsync may stall for 400 ms without an election. Heartbeats are most of what an idle
- * node does, so there are only three in the shortest silence that ends in an election. After any of them, a process may stand still
- * for 250 ms.
+ * For sites a few milliseconds apart. A single fsync may stall for 400 ms without an election. Heartbeats are most of an idle node's work,
+ * so only three fit into the shortest election timeout. After any heartbeat, a process may pause for 250 ms.
  */
 export const LAN_TIMING: TimingProfile = {
   heartbeat: milliseconds(100n),

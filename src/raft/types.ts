@@ -1,4 +1,4 @@
-/** The vocabulary of consensus, shared by the pure core, the driver, and those who implement its interfaces. */
+/** The basic types of consensus, shared by the pure core, the driver, and the implementations of its interfaces. */
 
 declare const brand: unique symbol;
 
@@ -10,8 +10,8 @@ export type Term = number & { readonly [brand]: 'Term' };
 export type LogIndex = number & { readonly [brand]: 'LogIndex' };
 
 /**
- * One life of a node's data directory: 32 lower-case hexadecimal digits, drawn at random when the directory was made.
- * Name and incarnation together are a participant; the same name on an emptied disk is another one.
+ * The id of a node's data directory: 32 lower-case hexadecimal digits, drawn at random when the directory was made. Name and incarnation
+ * together identify a participant; the same name on an emptied disk is a different participant.
  */
 export type Incarnation = string & { readonly [brand]: 'Incarnation' };
 
@@ -38,7 +38,7 @@ export interface Entry {
   readonly payload: Uint8Array;
 }
 
-/** What a node must remember across a restart before it may say anything that depends on it. */
+/** The state that a node must persist before it sends any message that depends on it. */
 export interface HardState {
   readonly term: Term;
   readonly vote: NodeId | null;

@@ -1,15 +1,17 @@
-/** Files that plainly cannot be the document that an entry calls for. What a file says, only an examiner can judge. */
+/** Heuristics for files that obviously cannot be the document that an entry requires. Only an examiner can judge a file's content. */
 
 import { hexOf } from '../base/bytes.js';
 import type { EntryKind } from './kinds.js';
 
-/** Less than two lines of text. Unit: bytes. */
+/** A smaller file has less than two lines of text. */
 export const LEAST_DOCUMENT = 100;
 
-/** A data centre's certificate or a manual may cover a few kinds. One file for more is a placeholder, or leaves the examiner to search it. */
+/**
+ * A data centre's certificate or a manual may cover a few kinds. A file used for more is a placeholder, or makes the examiner search it.
+ */
 export const MOST_KINDS_A_FILE = 4;
 
-/** By the hexadecimal hash of a document, the kinds for which it stands. A person's copies of one file have one hash. */
+/** Maps the hexadecimal hash of each document to the kinds of entries that use it. One person's copies of a file have the same hash. */
 export function kindsByDocument(
   entries: readonly { readonly kind: EntryKind; readonly documents: readonly Uint8Array[] }[],
 ): ReadonlyMap<string, ReadonlySet<EntryKind>> {

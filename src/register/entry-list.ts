@@ -1,12 +1,12 @@
 /**
- * A list of entries as people keep it: one row each, with a header whose columns may stand in any order, in English or Japanese. Pure:
- * what a cell means is decided here; days and files are read by whoever asks.
+ * Interprets a table of entries that people import: one row per entry, under a header with English or Japanese column names in any order.
+ * This file is pure; the caller parses the days and reads the files.
  */
 
 import { readers, type EntryFields } from './entry.js';
 import { entryKindNames, entryKinds, type EntryKind } from './kinds.js';
 
-/** Column → its names, in small letters. */
+/** The accepted names of each column, in lower case. */
 const columns = {
   kind: ['kind', 'type', '種類', '種別', '区分'],
   title: ['title', 'name', '件名', '名称', '文書名', 'タイトル'],
@@ -24,7 +24,7 @@ const columns = {
 
 export type Column = keyof typeof columns;
 
-/** Without what people type in one way or another: case, full-width letters, kinds of blanks, invisible characters. */
+/** Normalises what people type differently: case, full-width letters, kinds of spaces and invisible characters. */
 export const plain = (text: string): string =>
   text
     .normalize('NFKC')
@@ -33,11 +33,11 @@ export const plain = (text: string): string =>
     .trim()
     .toLowerCase();
 
-/** What people write where a day would stand, to say that there is none. */
+/** Whether the text is one of the ways in which people write "no date". */
 export const meansNone = (text: string): boolean =>
   /^(|none|n\/a|never|indefinite|unlimited|[-‐–—―ー−]+|(期限|該当)?(なし|無し)|無期限)$/.test(plain(text));
 
-/** Null: no column is called so. */
+/** Null if no column has this name. */
 export const columnNamed = (header: string): Column | null =>
   (Object.keys(columns) as Column[]).find((column) =>
     (columns[column] as readonly string[]).includes(plain(header)),
@@ -55,7 +55,7 @@ export const kindNamed = (text: string): EntryKind | null =>
 
 export type Cells = Partial<Record<Column, string>>;
 
-/** What an entry is to be, before its days and files are read. */
+/** A row of the table, before its days are parsed and its files are read. */
 export interface ListedEntry {
   readonly kind: EntryKind;
   readonly title: string;
@@ -66,10 +66,10 @@ export interface ListedEntry {
   readonly fields: Partial<Pick<EntryFields, 'sites' | 'subscribers' | 'readers'>>;
 }
 
-/** A value of a cell that cannot be, as a sentence. */
+/** A sentence that says why a cell is invalid. */
 export type Fault = { readonly fault: string };
 
-/** Several in one cell. A comma or semicolon may belong to the name of a file, so files stand on lines of their own, or behind `|`. */
+/** Splits a cell with several values. A file name may contain a comma or semicolon, so files are separated by line breaks or `|`. */
 const several = (text: string | undefined, between: RegExp): readonly string[] =>
   (text ?? '')
     .split(between)

@@ -1,6 +1,6 @@
 /**
- * An entry of the register (台帳) as replicated state: what decisions need of it. Its texts (title, names of people, notes) and its
- * documents are files beside the log, named by salted hashes, so that they can be erased. The records hold its history.
+ * An entry of the register (台帳) as replicated state, with only the fields that decisions need. Its texts (title, names of people, notes)
+ * and its documents are files outside the log, named by salted hashes, so that they can be erased. The records hold its history.
  */
 
 import { asBytes, asText, type CborReader } from '../base/cbor-reader.js';
@@ -9,38 +9,38 @@ import type { EntryKind } from './kinds.js';
 /** Days since 1970-01-01, UTC. */
 export type Day = number;
 
-/** Who may read the documents of an entry, each with those before: the team that runs the TAA, auditors, subscribers, everybody. */
+/** Who may read an entry's documents. Each level includes the previous ones; `team` is the team that runs the TAA. */
 export const readers = ['team', 'auditors', 'subscribers', 'everybody'] as const;
 export type Readers = (typeof readers)[number];
 
-/** No name of a registered person is like this. */
+/** Stands for a person who is not registered. No registered person can have this name. */
 export const ELSEWHERE = '-';
 
-/** In the place of ids: every subscriber. */
+/** Stands for all subscribers in a list of subscriber ids. */
 export const EVERYBODY = 'all';
 
-/** What people say of an entry, and can change. */
+/** The fields of an entry that orders set and can change. */
 export interface EntryFields {
-  /** The entry to which it belongs, as a finding does to an audit. */
+  /** The number of the parent entry, such as the audit to which a finding belongs. */
   readonly of: number | null;
   /** Empty: the whole TAA. */
   readonly sites: readonly string[];
   /** Opaque ids. Empty: none in particular. */
   readonly subscribers: readonly string[];
-  /** Registered name of the person responsible; `ELSEWHERE` for somebody whom only the texts name. */
+  /** The registered name of the person responsible; `UNREGISTERED_PERSON` for somebody whom only the texts name. */
   readonly responsible: string | null;
   readonly from: Day | null;
   /** The last day on which it is valid. */
   readonly until: Day | null;
   /** The day by which the next step has to be taken. */
   readonly due: Day | null;
-  /** Since when an incident lasts or a version of the TAA policy is in force, and when an incident is expected to be over. TAI ns. */
+  /** When an incident began or a version of the TAA policy comes into force, and when an incident is expected to end. TAI ns. */
   readonly since: bigint | null;
   readonly expected: bigint | null;
   readonly readers: Readers;
   /** Salted hashes of its documents. */
   readonly documents: readonly Uint8Array[];
-  /** Salted hash of its texts (./texts.ts); null for an incident that began by itself, until somebody writes some. */
+  /** The salted hash of the entry's texts (./texts.ts); null for an automatically opened incident until somebody adds texts. */
   readonly texts: Uint8Array | null;
 }
 
@@ -48,9 +48,9 @@ export interface Entry extends EntryFields {
   /** 1, 2, 3 … in the order in which entries were opened. */
   readonly number: number;
   readonly kind: EntryKind;
-  /** One of its kind's. */
+  /** One of the stages of the entry's kind. */
   readonly stage: string;
-  /** The record that opened it, and that of its last step. */
+  /** The leaves of the records that opened the entry and that last changed it. */
   readonly opened: number;
   readonly changed: number;
   /** Cluster time at which it was closed, TAI ns; null while it is open. */
@@ -71,7 +71,7 @@ export const LAST_DAY = 100_000;
 /** The length of a site, a subscriber's id or a person's name. */
 export const NAME = { min: 1, max: 64 } as const;
 
-// ---- as CBOR: fields that are not there say nothing ---------------------------------------------------------------
+// ---- CBOR encoding: absent fields are left unset --------------------------------------------------------------------
 
 export const writeFields = (fields: Partial<EntryFields>): Partial<EntryFields> => ({ ...fields });
 

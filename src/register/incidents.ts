@@ -1,4 +1,4 @@
-/** What begins an incident by itself. Codes are on record, so none is renamed or reused. */
+/** The causes that open an incident automatically. The codes are recorded, so they must never be renamed or reused. */
 
 export const incidentCauses = {
   keyCompromised: { en: 'A key was reported as compromised', ja: '鍵の危殆化の報告' },

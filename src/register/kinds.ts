@@ -1,20 +1,20 @@
 /**
- * The kinds of entries that the register knows, in one table: what each demands, how long it is valid, who must agree to its steps, who
- * is told, and which rows of the accreditation criteria it bears on. Whatever is added here needs no code.
+ * The table of the kinds of register entries: what each requires, how long it is valid, who must approve its stages, who is notified, and
+ * which rows of the accreditation criteria it supports. A new kind needs no other code.
  *
- * Names, stages and approvals are part of what apply decides by. Another kind, or other approvals, need the next version of the state
- * machine once version 6 has been released; everything else may change at any time.
+ * Apply depends on the names, stages and approvals. Since version 6 was released, a new kind or different approvals need a new state
+ * machine version; everything else may change at any time.
  */
 
 import type { Readers } from './entry.js';
 
 /**
- * Who agrees to a step: `atOnce` takes one signature, `routine` and `permits` as many as the policy says for these classes of orders
- * (src/authority/approval/approvals.ts).
+ * The approval class of a step: `atOnce` takes one signature, `routine` and `permits` as many as the policy sets for these classes of
+ * orders (src/authority/approval/approvals.ts).
  */
 export type StepApproval = 'atOnce' | 'routine' | 'permits';
 
-/** What an entry must name to be complete. */
+/** A field that an entry must have to be complete. */
 export type Demand = 'documents' | 'responsible' | 'due' | 'until';
 
 export type Told = 'responsible' | 'subscribers';
@@ -22,19 +22,19 @@ export type Told = 'responsible' | 'subscribers';
 export interface EntryKindInfo {
   readonly en: string;
   readonly ja: string;
-  /** What needs one of its own: the whole TAA, or each site or subscriber. */
+  /** Whether one entry is needed for the whole TAA, for each site, or for each subscriber. */
   readonly each: 'authority' | 'site' | 'subscriber';
-  /** Its stages in their usual order, and what it takes to get there. An entry begins with the first. */
+  /** The stages in their usual order, each with the approval needed to reach it. An entry begins at the first stage. */
   readonly stages: Readonly<Record<string, StepApproval>>;
-  /** What it takes to close it. */
+  /** The approval needed to close an entry. */
   readonly closing: StepApproval;
   readonly demands: readonly Demand[];
-  /** How long it is valid if it names no last day itself. Null: until it is closed. */
+  /** For how many days an entry is valid if it names no last day; null if it is valid until it is closed. */
   readonly days: number | null;
   readonly tells: readonly Told[];
-  /** Who may read its documents, unless it says otherwise. */
+  /** Who may read the documents, unless the entry says otherwise. */
   readonly readers: Readers;
-  /** The criteria ask for one at all times. Otherwise only when there is cause for it, or the policy asks for the drill. */
+  /** Whether the criteria always require such an entry. If not, it is needed only on occasion, or when the policy lists the drill. */
   readonly needed: boolean;
   /** Rows of the accreditation criteria; H: the obligation in a heading. */
   readonly rows: readonly string[];
@@ -42,7 +42,7 @@ export interface EntryKindInfo {
 
 const YEAR = 366;
 
-/** A paper that is in force until it is replaced. Whoever is responsible looks at it again once a year. */
+/** A document that is in force until it is replaced. The person responsible reviews it once a year. */
 const paper = (
   en: string,
   ja: string,
@@ -63,17 +63,17 @@ const paper = (
   ...more,
 });
 
-/** The same for every site, those of witnesses and standbys included. */
+/** A document that every site needs, including the sites of witnesses and standbys. */
 const sitePaper = (en: string, ja: string, row: string, days: number | null = YEAR): EntryKindInfo =>
   paper(en, ja, [row], { each: 'site', days });
 
-/** Something that is done, and leaves its papers when it is closed. */
+/** An activity, whose documents remain after its entry is closed. */
 const work = (en: string, ja: string, rows: readonly string[], more: Partial<EntryKindInfo>): EntryKindInfo =>
   paper(en, ja, rows, { stages: { planned: 'routine', held: 'routine' }, demands: ['responsible'], ...more });
 
 const kinds = {
-  // ---- papers of the whole TAA
-  // One entry holds all its versions (src/practice/version.ts).
+  // ---- documents of the whole TAA
+  // One entry holds all versions of the TAA policy (src/practice/version.ts).
   'taa-policy': paper('TAA policy', '運用規程', ['D1 H', 'D3.3'], {
     stages: { published: 'permits' },
     closing: 'permits',
@@ -117,7 +117,7 @@ const kinds = {
     readers: 'team',
   }),
 
-  // ---- papers of each site
+  // ---- documents of each site
   'building-earthquake': sitePaper('Earthquake resistance of the building', '建築物の耐震性', 'F1.1', null),
   'equipment-earthquake': sitePaper('Earthquake protection of the equipment', '設備の耐震性', 'F1.2', null),
   'fire-resistance': sitePaper('Fire resistance of the building', '建築物の耐火', 'F2', null),
@@ -148,7 +148,7 @@ const kinds = {
     readers: 'team',
   }),
 
-  // ---- what happens and what is done
+  // ---- incidents and activities
   incident: work('Incident', '障害・事故', ['O3.5', 'O7.3', 'O8 H', 'D3.2'], {
     stages: { reported: 'atOnce', contained: 'atOnce', resolved: 'atOnce' },
     days: null,

@@ -1,4 +1,4 @@
-/** What an entry lacks, and whether its time has come. Pure: lists, alarms and the table of the criteria say the same. */
+/** Computes what an entry lacks and whether it is due. Lists, alarms and the compliance table share these pure functions, so they agree. */
 
 import { drillDaysOf, isDrill, isProtocol, type DrillDays } from './drills.js';
 import type { Day, Entry } from './entry.js';
@@ -16,28 +16,28 @@ export const standings = [
 ] as const;
 export type Standing = (typeof standings)[number];
 
-/** How long before its day an entry is shown as due soon. */
+/** How many days before its due date or last day an entry is shown as due soon. */
 export const SOON = 30;
 
 /** `filed` is the day on which its newest document was filed, if the log was read for it. */
 type Dated = Entry & { readonly filed?: Day | null };
 
 /**
- * The last day on which it is valid; null while nothing ends it. Whatever an entry says, it is valid for no longer than the period of its
- * kind, or of the policy for a drill. The period runs from its first day, or from the day on which it was filed if that was earlier.
+ * The last day on which the entry is valid; null if it does not expire. An entry is never valid for longer than the period of its kind, or
+ * the policy's period for a drill. The period runs from its first day, or from the day on which it was filed if that was earlier.
  */
 export function lastDay({ kind, from, until, filed = null }: Dated, drillDays: DrillDays = {}): Day | null {
   const days = drillDaysOf(kind, drillDays) ?? entryKinds[kind].days;
   if (days === null || (from === null && until === null)) return until;
-  // East of Greenwich, today is tomorrow for some hours.
+  // One day of tolerance, because the local date east of Greenwich can be ahead of the UTC date.
   const start = from !== null && (filed === null || from <= filed + 1) ? from : filed;
   return start === null ? until : Math.min(start + days, until ?? Infinity);
 }
 
-/** With `erased` for each of its documents, and their names if they are known. */
+/** An entry with an `erased` flag for each of its documents, and their file names if known. */
 type Judged = Dated & { readonly erased: readonly boolean[]; readonly files?: readonly string[] };
 
-/** A drill that passes leaves the stage `planned`; one that fails stays there with its protocol. */
+/** A drill that passes leaves the stage `planned`; one that fails stays there, with the log of its attempt attached. */
 const hasFailed = ({ kind, stage, files = [] }: Judged): boolean =>
   isDrill(kind) && stage === 'planned' && files.some(isProtocol);
 

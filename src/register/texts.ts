@@ -1,6 +1,6 @@
 /**
- * The texts of an entry: whatever people write freely, and may name people. They are a small document of their own beside the log
- * (src/node/catch-up/documents.ts), never part of it, so that they can be erased.
+ * The free texts of an entry, which may name people. They are stored as a small document outside the log (src/node/catch-up/documents.ts),
+ * so that they can be erased.
  */
 
 import { encode } from '../base/cbor.js';
@@ -9,10 +9,10 @@ import { MAX_FILES } from './entry.js';
 
 export interface EntryTexts {
   readonly title: string;
-  /** Who is responsible or was there, if they are not registered with the cluster. */
+  /** The people who are responsible or took part, if they are not registered with the cluster. */
   readonly people: string;
   readonly note: string;
-  /** Names of its documents as files, in their order. */
+  /** The file names of the entry's documents, in the same order. */
   readonly files: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export const MAX_NOTE = 20_000;
 export const encodeTexts = ({ title, people, note, files }: EntryTexts): Uint8Array =>
   encode({ v: 1, title, people, note, files });
 
-/** Null for anything else. */
+/** Returns null if the bytes cannot be decoded. */
 export const decodeTexts = (bytes: Uint8Array): EntryTexts | null =>
   orNull(() =>
     decodeMap(

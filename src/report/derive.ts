@@ -1,4 +1,4 @@
-/** Derives reports from a log, wherever that is: in a node, in a copied directory, or at the other end of a connection. */
+/** Derives reports from any log: a node's own, a copied directory, or one read over a connection. */
 
 import type { CborMap } from '../base/cbor.js';
 import { equalBytes } from '../base/bytes.js';
@@ -28,22 +28,22 @@ export interface PlacedLeaf {
   readonly leaf: Uint8Array;
 }
 
-/** The log up to a named leaf. */
+/** A view of the log up to a fixed last leaf. */
 export interface ReportLog {
-  /** Leaves up to there, the named one included. */
+  /** The number of leaves in the view. */
   readonly size: number;
   readonly leaf: (index: number) => Promise<Uint8Array>;
-  /** Records of these types in the order of the log: from a leaf on, or from what was recorded at this cluster time on. */
+  /** The records of these types in log order, starting at a leaf or at a cluster time. */
   readonly records: (
     types: readonly string[],
     from: { readonly leaf: number } | { readonly time: TaiNs },
   ) => AsyncIterable<PlacedLeaf>;
   /**
-   * The audits of these devices that were recorded in the window, and perhaps others; each device's in the order of their numbers, with
-   * their ends as far as the log tells them.
+   * Passes on at least the audits of these devices that were recorded in the window, in sequence order per device, with their outcomes
+   * where the log has them.
    */
   readonly audits: (devices: readonly string[], window: Span, take: (row: AuditRow) => void) => Promise<void>;
-  /** The comparisons of the clocks that were recorded in a time which is over in this log, and perhaps others. */
+  /** At least the clock comparisons recorded in the period, which must have ended within this log. */
   readonly clocks: (period: Span) => Promise<readonly ClockSum[]>;
 }
 
@@ -51,19 +51,19 @@ export interface DerivedReport {
   readonly report: MonthlyReport;
   readonly file: Uint8Array;
   readonly hash: Uint8Array;
-  /** Hash of what it says, whatever its number. */
+  /** The hash of the report's content; see `contentHash`. */
   readonly says: Uint8Array;
   readonly earlier: EarlierReport | null;
-  /** It says what the last report on this month says already, or differs from that only by its newer format. */
+  /** True if the report matches the previous one for this month, or differs from it only by its newer format. */
   readonly saysNothingNew: boolean;
 }
 
-/** Derives reports on one month after the other. What they have in common is read once. */
+/** Derives a series of reports, and caches what the reports of one month have in common. */
 export class ReportDeriver {
   #circumstances: { readonly of: Circumstances; read: number } | null = null;
   #clocks: { readonly month: Month; readonly clocks: readonly ClockReport[] } | null = null;
 
-  /** @throws CborError for a record that counts and cannot be read */
+  /** @throws CborError if a relevant record is unreadable */
   async derive(
     log: ReportLog,
     { subscriber, month }: { readonly subscriber: string; readonly month: Month },
@@ -103,7 +103,7 @@ export class ReportDeriver {
     const known = this.#circumstances;
     const state =
       known?.of.month === month && known.read <= log.size ? known : { of: new Circumstances(month), read: 0 };
-    // Whatever fails on the way must not leave half of it behind.
+    // The cache is cleared while reading, so that a failure cannot leave it half updated.
     this.#circumstances = null;
     for await (const { index, leaf } of log.records(circumstantialTypes, { leaf: state.read })) {
       const record = recordOf(leaf);
@@ -114,7 +114,7 @@ export class ReportDeriver {
     return state.of;
   }
 
-  /** The same for every subscriber, and for ever once the month is over. */
+  /** Cached, because the result is the same for every subscriber and final once the month is over. */
   async #clocksOf(
     log: ReportLog,
     circumstances: Circumstances,
@@ -129,13 +129,13 @@ export class ReportDeriver {
 }
 
 /**
- * Whether something that only the newer format shows became known after the earlier report. A certificate in doubt always did: the state
- * machine kept no doubts then. Its doubt may lie in the month before, and then shows only as a gap.
+ * Whether something that only the newer format shows became known after the earlier report. That is always so for a certificate in doubt,
+ * because the state machine kept no doubts then. Its doubt may lie in the previous month, and then shows only as a gap.
  */
 const hasLateConcern = (reading: MonthReading, earlier: EarlierReport): boolean =>
   reading.hasDoubtfulCertificates || reading.concerns.some(({ revised }) => revised >= earlier.size);
 
-/** One report. */
+/** Derives a single report. */
 export const deriveReport = (
   log: ReportLog,
   name: { readonly subscriber: string; readonly month: Month },
@@ -158,7 +158,7 @@ async function boundaryOf(log: ReportLog, month: Month): Promise<UtcBoundary> {
   return boundary;
 }
 
-/** An index may know more than the log up to the named leaf. */
+/** Drops an outcome beyond `size`, because an index may be ahead of the log view. */
 function upTo(size: number, row: AuditRow): AuditRow {
   return row.end === null || row.end.leaf < size ? row : { ...row, end: null };
 }

@@ -1,4 +1,4 @@
-/** The log of a node as one from which reports are derived: its history finds the few records that count (src/history). */
+/** A ReportLog that uses a node's history index (src/history) to find the relevant records. */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import type { ClockSum } from '../history/clock-sums.js';
@@ -15,11 +15,11 @@ export interface Found {
   readonly clocks: (question: ClockQuestion) => Promise<readonly ClockSum[]>;
 }
 
-/** Rows that cross from the thread of the history at once: more would keep this one from its heartbeats. */
+/** Rows fetched from the history thread at a time. More would delay this thread's heartbeats. */
 const ROWS = 500;
 const POSITIONS = 10_000;
 
-/** @param size of the log up to the named leaf */
+/** @param size the number of leaves in the view */
 export function indexedLog(read: ReadLeaves, found: Found, size: number): ReportLog {
   const scanned = scannedLog(read, size);
   return {

@@ -1,4 +1,4 @@
-/** Finds the names that a report is shown with. They lie beside the log, and some may be erased. */
+/** Looks up the names with which a report is rendered. They are stored beside the log and may have been erased. */
 
 import { orderIn } from '../authority/orders/index.js';
 import { decodeDetails } from '../authority/subscribers/details.js';
@@ -16,7 +16,7 @@ import { commonOf, fieldsOf } from '../authority/records/index.js';
 /** A detached body by its hash; null if it is not kept any more. */
 export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;
 
-/** @param subjectOf the distinguished name in a certificate, as people read it */
+/** @param subjectOf returns a certificate's distinguished name in readable form */
 export async function namesInLog(
   log: ReportLog,
   body: ReadBody,

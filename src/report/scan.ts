@@ -1,4 +1,4 @@
-/** Any log as one from which reports are derived, read from end to end. Where there is an index, that is quicker. */
+/** A ReportLog that scans any log sequentially. ./indexed.ts is faster where an index exists. */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import { Picker } from '../base/cbor-pick.js';
@@ -10,7 +10,7 @@ import { AuditQueue } from './core/audit-queue.js';
 import type { PlacedLeaf, ReportLog } from './derive.js';
 import { commonOf } from '../authority/records/index.js';
 
-/** Leaves from one on, at least one and at most so many. */
+/** Reads between one and `count` leaves from `start`. */
 export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint8Array[]>;
 
 const PAGE = 64;
@@ -20,7 +20,7 @@ const comparison = new Picker(comparisonKeys);
 const typeIn = new Picker(['type']);
 const timeIn = new Picker(['time']);
 
-/** @param size of the log up to the named leaf */
+/** @param size the number of leaves in the view */
 export function scannedLog(read: ReadLeaves, size: number): ReportLog {
   const leaf = async (index: number): Promise<Uint8Array> => (await read(index, 1))[0] as Uint8Array;
   const records: ReportLog['records'] = async function* (types, from) {
@@ -41,7 +41,7 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
         if (isLate && areEmpty()) break;
         const { type, device = '' } = commonOf(record);
         const queue = queues.get(device);
-        // The ends of earlier audits may still come.
+        // After the window, new measurements are skipped, but the outcomes of earlier audits may still follow.
         if (queue === undefined || (isLate && type === 'measurement')) continue;
         const fact = factIn(index, record);
         if (fact !== null) queue.add(fact);
@@ -72,12 +72,12 @@ async function* leavesOf(
       if (types.has(commonOf(typeIn.pick(leaf)).type)) yield { index: next, leaf };
       next += 1;
     }
-    // Whoever reads in a node must let others have their turn.
+    // Yields to the event loop, so that a scan inside a node does not block other work.
     await pause();
   }
 }
 
-/** The first leaf that was recorded at this cluster time or later: it never goes back. */
+/** Finds the first leaf recorded at or after `time` by binary search, as cluster time never goes back. */
 export async function firstAt(
   leaf: (index: number) => Promise<Uint8Array>,
   time: TaiNs,

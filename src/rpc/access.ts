@@ -1,9 +1,10 @@
 /**
- * Who may call what: method × listener × role. What is not listed is refused. docs/reference/access.md is made from it.
+ * The access table: which role may call which method on which listener. Anything not listed is refused. docs/access.md is generated from
+ * it.
  *
- * A client can read only what contains no data of other clients: checkpoints, consistency proofs, tiles of hashes, and the
- * receipts and doubts of its own device (checked in log-service.ts). The people of subscribers have a service of their own, and no call of another
- * one: what it answers is narrowed to their subscriber (subscriber-service.ts).
+ * A client can read nothing that contains data of other clients: only checkpoints, consistency proofs, tiles of hashes, and the receipts
+ * and doubts of its own device (checked in log-service.ts). A subscriber's staff have their own service, whose answers are limited to that
+ * subscriber (subscriber-service.ts).
  */
 
 import type { Role } from '../verify/identity.js';
@@ -68,7 +69,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
   administration: {
     ...common,
     '/taa.v1.AdminService/GetStatus': people,
-    // What counts is the signature in the command: its submitter needs no permission for what it does.
+    // The signature in the command authorises it, so the submitter needs no permission for the order itself.
     '/taa.v1.AdminService/SubmitCommand': people,
     '/taa.v1.AdminService/CheckOrder': people,
     '/taa.v1.AdminService/ListClients': people,
@@ -86,7 +87,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/TransferLeadership': ['admin', 'operator'],
     '/taa.v1.AdminService/ListEntries': people,
     '/taa.v1.AdminService/ListDocuments': people,
-    // Auditors: only what its entry leaves open to them.
+    // Auditors get only the documents that the register entry makes available to them.
     '/taa.v1.AdminService/GetDocument': people,
     '/taa.v1.AdminService/PutDocument': ['admin', 'operator', 'security-officer'],
     '/taa.v1.LogService/GetCheckpoint': people,
@@ -106,7 +107,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
   },
 };
 
-/** What tells a person of the devices of others. Who calls it is on record. */
+/** Methods that reveal data about other parties' devices. Their callers are recorded in the audit log. */
 export const tellsOfOthers: ReadonlySet<string> = new Set([
   '/taa.v1.AdminService/ListClients',
   '/taa.v1.LogService/GetEntries',

@@ -1,7 +1,7 @@
 /**
- * The gate of a listener. Every call passes it before its message is read: authentication (the identity in the certificate),
- * authorisation (method × role, and replicated state), and limits. A refused call ends with the reason; refusals by
- * authentication or authorisation are reported to the node, which records them in the audit log.
+ * The auth interceptor of a listener. Before a call's message is read, it checks authentication (the identity in the certificate),
+ * authorisation (method × role, and replicated state) and limits. A refused call ends with the reason. The node records refusals by
+ * authentication or authorisation in the audit log.
  */
 
 import {
@@ -96,7 +96,7 @@ export class Guard {
   }
 
   readonly interceptor: ServerInterceptor = (method, call) => {
-    // Except for the appends of a laboratory, which come as fast as possible.
+    // Laboratory appends are exempt, because they are sent as fast as possible.
     if (!method.path.startsWith('/taa.v1.LabService/')) limitReceived(call);
     const started = performance.now();
     const stream = method.requestStream || method.responseStream;
@@ -136,7 +136,7 @@ export class Guard {
               const caller = this.#admit(method.path, call);
               release = stream ? this.#openStream(caller) : this.#openCall(caller);
               this.#callers.set(metadata, caller);
-              // Not between nodes: expired certificates must not break up a running cluster.
+              // Streams between nodes are exempt: expired certificates must not break up a running cluster.
               if (stream && caller.role !== 'node')
                 stopWaiting = whenEnded(caller.notAfter, () => expired(caller));
             } catch (caught) {
@@ -164,7 +164,7 @@ export class Guard {
       this.reportDenial(error, caller, caller.identity);
       return error;
     };
-    // Between nodes dates decide nothing: the peers listener admits only keys that it knows (./peers/member-certificates.ts).
+    // Expiry is ignored between nodes: the peers listener admits only known keys (./peers/member-certificates.ts).
     const isPeer = listener === 'peers' && caller.role === 'node';
     if (hasEnded(caller.notAfter) && !isPeer) throw refuse(expiryOf(caller));
     if (!caller.identity.startsWith(`taa://${clusterId}/`)) {
@@ -179,7 +179,7 @@ export class Guard {
       );
     }
     if (!this.#identities.mayCall(caller.identity)) throw new RpcError('RATE_LIMITED');
-    // Auditors only read; what they submit is judged by its signature.
+    // Methods open to auditors count as reads; a submitted order is authorised by its own signature.
     const refused = this.#refusalOf(caller, !mayCall(listener, method, 'auditor'));
     if (refused) throw refuse(refused);
     if (listener === 'administration' && tellsOfOthers.has(method)) this.#options.doors.read(caller);

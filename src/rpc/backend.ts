@@ -1,6 +1,6 @@
 /**
- * What the gRPC services need of a node; src/host provides it. The services themselves only authenticate,
- * authorise, limit and convert.
+ * The backend interfaces that the gRPC services call; src/host implements them. The services themselves only authenticate, authorise, limit
+ * and convert.
  */
 
 import type { Authority } from '../authority/api.js';
@@ -28,8 +28,8 @@ import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DoubtSource } from './doubts.js';
 
 /**
- * A message with all of its fields, as whoever builds it hands it over: after a field was added to proto/, the compiler says where its
- * value is missing. `Output` is the generated type of the message as it is received.
+ * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
+ * the generated type of the received message.
  */
 type Complete<Output> = Output extends Uint8Array
   ? Uint8Array
@@ -37,7 +37,7 @@ type Complete<Output> = Output extends Uint8Array
     ? { [Field in keyof Output]: Complete<Output[Field]> }
     : Output;
 
-/** Who is calling, as proven by the TLS handshake. */
+/** The authenticated caller, as proven by the TLS handshake. */
 export interface Caller {
   /** taa://<cluster>/<role>/<name> */
   readonly identity: string;
@@ -92,11 +92,11 @@ export interface LogDoor {
   onAppend(listener: (size: number) => void): () => void;
 }
 
-/** What was recorded before, found without reading the log. All reject with CATCHING_UP while the node prepares for it. */
+/** Indexed queries on past records. All methods reject with CATCHING_UP while the index is being built. */
 export interface HistoryDoor {
   /** @returns a ListAuditsResponse, encoded */
   audits(question: AuditQuestion): Promise<Uint8Array>;
-  /** @param question its `end` is null for that of the log */
+  /** @param query an `end` of null means the end of the log */
   records(
     question: Omit<RecordQuestion, 'end'> & { readonly end: number | null },
   ): Promise<RecordAnswer & { readonly size: number }>;
@@ -111,9 +111,9 @@ export interface ConfirmedReport extends RecordedReport {
   readonly confirmedLeaf: number;
 }
 
-/** What the log holds for a subscriber, of any age. Both reject with CATCHING_UP while the node prepares for it. */
+/** A subscriber's records of any age. All methods reject with CATCHING_UP while the index is being built. */
 export interface HoldingsDoor {
-  /** In the order in which they were made. */
+  /** All reports on record, oldest first. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
   /** In the order in which they were recorded. */
   concerns(subscriber: string): Promise<readonly Concern[]>;
@@ -123,7 +123,7 @@ export interface HoldingsDoor {
   deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries>;
 }
 
-/** The answers of AdminService that the host composes: what has a value there has a field in proto/, and no other name. */
+/** The AdminService responses that the host composes. Their fields are exactly those in proto/. */
 export type StatusMessage = Complete<GetStatusResponse__Output>;
 export type MailTestResult = TestMailResponse__Output;
 export type ClockMessage = Complete<GetClockResponse__Output>;
@@ -136,15 +136,15 @@ export interface ClientView {
   readonly lastAudit: Audit | null;
   readonly lastResults?: LastResults;
   readonly held?: boolean;
-  /** Undefined: it has not tried to connect to this node after a recovery. */
+  /** Undefined if the device has not tried to connect to this node since a recovery. */
   readonly reportedStop?: ReportedStop | undefined;
 }
 
-/** Of the few audits of a device that the cluster remembers. */
+/** A summary of the few recent audits of a device that the cluster remembers. */
 export interface LastResults {
-  /** The newest that was certified, and the cluster time of its measurement. */
+  /** The newest certified audit, and the cluster time of its measurement. */
   readonly certified: { readonly sequence: number; readonly at: bigint; readonly lease: bigint } | null;
-  /** A later one failed. */
+  /** Whether a later audit failed. */
   readonly failed: boolean;
 }
 
@@ -163,22 +163,25 @@ export interface AdminDoor {
   people(): People;
   waitingOrders(): ReturnType<Authority['waitingOrders']>;
   subscribers(): readonly SubscriberView[];
-  /** Newest first. @param subscriber null: to anybody */
+  /** Newest first. @param subscriber null for the notices to all subscribers */
   notices(subscriber: string | null, count: number): ReturnType<Authority['notices']>;
-  /** As this subscriber reads it; null: in English. Rejects with an RpcError NOT_FOUND. */
+  /** The notice as rendered for this subscriber, or in English if that is null. Rejects with an RpcError NOT_FOUND. */
   notice(leaf: number, subscriber: string | null): Promise<Letter>;
   /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
   interruptions(): ReturnType<Authority['interruptions']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;
-  /** Resolves with the leader afterwards; rejects NOT_LEADER here, or when nobody took over in time. Null: the best one. */
+  /**
+   * Resolves with the new leader. Rejects if this node is not the leader, or nobody took over in time. @param to null for the best
+   * candidate
+   */
   transferLeadership(to: string | null): Promise<string | null>;
 }
 
 /** The register and its documents. */
 export interface RegisterDoor {
-  /** By default all, with their texts. @param wish `start` is a number of an entry */
+  /** By default all entries, with their texts. @param options `start` is an entry number */
   entries(wish?: {
     readonly withoutTexts: boolean;
     readonly start: number;
@@ -192,7 +195,7 @@ export interface RegisterDoor {
 }
 
 export interface LabDoor {
-  /** `done` once, when committed and applied here: leaf index of the first record, or the reason of refusal. */
+  /** Calls `done` once, after commit and apply on this node, with the first record's leaf index or the reason for refusal. */
   append(
     records: readonly Uint8Array[],
     done: (result: { firstLeaf: number } | { refused: string }) => void,
@@ -220,10 +223,10 @@ export interface NodeDoors {
    */
   readonly admission: (caller: Caller, acts: boolean) => Refusal | null;
   /**
-   * A call was refused with PERMISSION_DENIED or UNAUTHENTICATED, by the guard or by the node. To be recorded in the audit log, where
-   * floods are summarised. `caller` is null if the certificate contains no identity.
+   * Records that the auth interceptor or the node refused a call with PERMISSION_DENIED or UNAUTHENTICATED. The audit log summarises
+   * floods. `caller` is null if the certificate contains no identity.
    */
   readonly denied: (caller: Caller | null, identity: string, reason: string) => void;
-  /** A person was admitted to a call that tells of others. To be recorded in the audit log, summarised. */
+  /** Records in the audit log, summarised, that a person was admitted to a call that reveals data about others. */
   readonly read: (caller: Caller) => void;
 }

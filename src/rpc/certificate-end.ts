@@ -12,7 +12,7 @@ const leftMs = (notAfter: PosixSeconds): number => notAfter * 1_000 - Date.now()
 
 export const hasEnded = (notAfter: PosixSeconds): boolean => leftMs(notAfter) <= 0;
 
-/** Calls `ended` once, when the certificate has expired. @returns cancels that */
+/** Calls `onExpired` once, when the certificate has expired. @returns a function that cancels the wait */
 export function whenEnded(notAfter: PosixSeconds, ended: () => void): () => void {
   let timer: NodeJS.Timeout;
   const look = (): void => {

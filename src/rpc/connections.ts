@@ -24,10 +24,8 @@ const listening = (server: Server): ReadonlyMap<NetServer, Sessions> => {
 };
 
 /**
- * Connections beyond the limits are closed as soon as they are opened. To be called once the server is bound.
- * @param most of all callers together
- * @param each with the same certificate
- * @param paceOf a listener, at which its handshakes begin
+ * Closes connections beyond the limits as soon as they are opened. To be called once the server is bound.
+ * @param createPacer makes the handshake pacer for each listening socket
  */
 export function limitConnections(
   server: Server,
@@ -47,7 +45,7 @@ export function limitConnections(
   }
 }
 
-/** Node's own listener for a new connection begins the handshake: it is called when the pace allows (./handshake-pace.ts). */
+/** Node's own `connection` listener starts the handshake, so it is called only when the pacer allows (./handshake-pace.ts). */
 function paceHandshakes(listener: NetServer, pace: HandshakePace): void {
   const beginnings = listener.listeners('connection') as ((socket: Socket) => void)[];
   listener.removeAllListeners('connection');
@@ -70,9 +68,9 @@ function paceHandshakes(listener: NetServer, pace: HandshakePace): void {
 }
 
 /**
- * While the first message of a client lies unread, the end behind it is no event. But `readable` is emitted for it, too, and then
- * there is no more to read than before.
- * @returns whether the client has gone; stops watching
+ * Detects that a waiting client has disconnected. No `end` event fires while its first message is unread, but `readable` fires without any
+ * new data.
+ * @returns a function that stops watching and returns whether the client has gone
  */
 function watchForEnd(socket: Socket): () => boolean {
   let length = 0;
@@ -88,18 +86,15 @@ function watchForEnd(socket: Socket): () => boolean {
   };
 }
 
-/** As `tolerateAcceptErrors`. To be called once the server is bound. */
+/** Applies `tolerateAcceptErrors` to a gRPC server. To be called once the server is bound. */
 export function keepAccepting(server: Server, tell: (error: Error) => void): void {
   for (const listener of listening(server).keys()) tolerateAcceptErrors(listener, tell);
 }
 
-/** While the system has no file or memory left, each turn of the event loop fails to accept what waits. */
+/** While the system is out of file descriptors or memory, `accept` fails in every iteration of the event loop. */
 const TELL_AGAIN_MS = 60_000;
 
-/**
- * Without a listener for it, the error of a connection that cannot be accepted would end the process.
- * @param tell called at most once a minute
- */
+/** Handles `accept` errors, which would otherwise end the process. @param report called at most once a minute */
 export function tolerateAcceptErrors(listener: NetServer, tell: (error: Error) => void): void {
   let toldAt = -Infinity;
   listener.on('error', (error) => {

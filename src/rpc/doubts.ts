@@ -12,7 +12,7 @@ export interface DoubtSource {
   file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array>;
 }
 
-/** @param isOwn for a subscriber, who learns neither of other devices' doubts nor that another device shares one of its own */
+/** @param isOwn limits the list to a subscriber's devices, hiding other devices' doubts and any other device that shares a doubt */
 export function listDoubts(
   source: DoubtSource,
   isOwn: (device: string) => boolean = () => true,

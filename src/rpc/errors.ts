@@ -1,4 +1,4 @@
-/** How an error leaves a service. The class itself is in src/wire, because clients use it, too. */
+/** Converts errors to gRPC statuses. RpcError itself is in src/wire, because clients use it too. */
 
 import { Metadata, status, type StatusObject } from '@grpc/grpc-js';
 import { reasonInfo } from '../wire/reasons.js';

@@ -1,17 +1,17 @@
 /**
- * What the questions of subscribers may cost a node. One is answered at a time, of each subscriber in turn, and over any longer period they
- * get a fixed share of the time. So no subscriber can keep audits, operators or another subscriber waiting.
+ * A fair queue for the queries of subscribers. Queries run one at a time, round-robin by subscriber, and together get a fixed share of the
+ * node's time. So no subscriber can delay audits, operators or another subscriber.
  */
 
 import { RpcError } from '../wire/rpc-error.js';
 
 export interface TurnLimits {
-  /** Questions that wait or are being answered: of one subscriber, and of all. */
+  /** The most queries that may be waiting or running: per subscriber, and in total. */
   readonly each: number;
   readonly together: number;
-  /** Of the time, between 0 and 1. */
+  /** The share of the time that queries may use, between 0 and 1. */
   readonly share: number;
-  /** So much work is done without a pause after a quiet while. Unit: ms. */
+  /** How much work may run without a pause after an idle period. Unit: ms. */
   readonly burstMs: number;
 }
 
@@ -31,10 +31,10 @@ const realClock: TurnClock = {
 export class Turns {
   readonly #limits: TurnLimits;
   readonly #clock: TurnClock;
-  /** By subscriber, in the order in which it is their turn. A question stays in its line until it is answered. */
+  /** One queue per subscriber, in round-robin order. A query stays in its queue until it is answered. */
   readonly #lines = new Map<string, (() => Promise<void>)[]>();
   #waiting = 0;
-  /** When the work so far will have been paid for at the share. */
+  /** The time by which the share will have paid off all work done so far. */
   #paidAt = -Infinity;
 
   constructor(limits: TurnLimits = turnLimits, clock: TurnClock = realClock) {
@@ -42,7 +42,10 @@ export class Turns {
     this.#clock = clock;
   }
 
-  /** @param signal the work is left out if the caller has gone by its turn @throws RpcError RATE_LIMITED, OVERLOADED */
+  /**
+   * @param signal the work is skipped if this aborts while it is queued
+   * @throws RpcError RATE_LIMITED, OVERLOADED
+   */
   async take<T>(subscriber: string, signal: AbortSignal, work: () => T | Promise<T>): Promise<T> {
     const line = this.#lines.get(subscriber) ?? [];
     if (line.length >= this.#limits.each)
@@ -66,7 +69,7 @@ export class Turns {
   async #serve(): Promise<void> {
     const { share, burstMs } = this.#limits;
     const { now, pause } = this.#clock;
-    // What is set again comes last, and is reached by this very loop.
+    // A key that is deleted and set again moves to the end of the Map, where this same loop reaches it.
     for (const [subscriber, line] of this.#lines) {
       const early = this.#paidAt - now() - burstMs / share;
       if (early > 0) await pause(early);

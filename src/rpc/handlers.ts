@@ -73,7 +73,7 @@ type Answer<Method> = Method extends {
 export function unary<Definition>(
   guard: Guard,
   answers: {
-    // Without the index signature, which would take any name.
+    // Omits the index signature, which would accept any method name.
     readonly [Method in keyof Definition as string extends Method ? never : Method]?: Answer<
       Definition[Method]
     >;
@@ -126,7 +126,7 @@ export function serverStream<Input, Output>(
 /** For an error while answering, which must not end the process. */
 const notAnswered = (): ReturnType<typeof statusOf> => statusOf(new RpcError('INTERNAL'));
 
-/** The status of a failed call. A refusal by the node is recorded like one by the guard. */
+/** The status of a failed call. A refusal by the node is recorded like one by the auth interceptor. */
 export function failure(
   guard: Guard,
   call: Parameters<Guard['callerOf']>[0],

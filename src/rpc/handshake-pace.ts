@@ -1,14 +1,14 @@
 /**
- * When a site fails or power returns, hundreds of clients connect at the same moment. Each handshake costs milliseconds of the thread
- * that also sends heartbeats, and the event loop would go through all of them in one turn. So connections beyond the first few are
- * begun one after another, and after each the thread has at least as much time for everything else as the turn with it took: on a busy
- * node the pauses grow by themselves. A connection that waits costs a file descriptor and its first message.
+ * Paces TLS handshakes. When a site fails or power returns, hundreds of clients connect at once. Each handshake costs milliseconds on the
+ * thread that also sends heartbeats, and the event loop would run them all in one iteration. So after a short burst they start one at a
+ * time, each followed by a pause as long as its iteration took; on a busy node the pauses grow by themselves. A waiting connection costs a
+ * file descriptor and its first message.
  */
 
 export interface PaceClock {
   /** Unit: ms. */
   readonly now: () => number;
-  /** Runs the task after the event loop has looked at its sockets. */
+  /** Runs the task after the event loop has polled its sockets. */
   readonly afterTurn: (task: () => void) => void;
   readonly after: (ms: number, task: () => void) => void;
 }
@@ -19,11 +19,11 @@ const realClock: PaceClock = {
   after: (ms, task) => void setTimeout(task, ms),
 };
 
-/** So many begin at once after a quiet time: the lanes of the peers among them, which consensus waits for. */
+/** This many handshakes start at once after an idle period, including the peers' lanes, which consensus waits for. */
 const AT_ONCE = 16;
-/** A quiet time of this length gives one of them back. Unit: ms. */
+/** Each idle period of this length restores one handshake of the burst. Unit: ms. */
 const QUIET_MS = 50;
-/** However busy the node is, handshakes go on. Unit: ms. */
+/** Caps the pause, so that handshakes continue however busy the node is. Unit: ms. */
 const LONGEST_PAUSE_MS = 100;
 
 export class HandshakePace {
@@ -69,7 +69,7 @@ export class HandshakePace {
 
   #next(): void {
     const begun = this.#clock.now();
-    // Those that are gone cost nothing, and no pause.
+    // Clients that have disconnected are skipped without a pause.
     do this.#isPacing = this.#waiting.length > 0;
     while (this.#waiting.shift()?.() === false);
     if (!this.#isPacing) {

@@ -9,7 +9,7 @@ import { tolerateAcceptErrors, type AcceptErrorListener } from './connections.js
 import { ListenError } from './listen-error.js';
 import type { HostPort } from '../wire/host-port.js';
 
-// An import would evaluate all that the module exports, and load a WebSocket client with it: a thirtieth of a node's start.
+// An import would evaluate all the module's exports, and so load a WebSocket client: a thirtieth of a node's start time.
 const { createServer } = process.getBuiltinModule('node:http');
 
 export interface OperationsListener {
@@ -26,9 +26,9 @@ export interface MetricsPage {
 export interface OperationsOptions {
   readonly listen: HostPort;
   readonly metrics: MetricsPage;
-  /** Reasons of the closed list for which the node is not ready; none when it is. */
+  /** The reasons, from a fixed list, why the node is not ready; empty when it is. */
   readonly unready: () => readonly string[];
-  /** What was found and what to do, a sentence a reason that has one; shown below an empty line. */
+  /** Findings and remedies, one sentence for each reason that has one. They are shown after an empty line. */
   readonly unreadyDetails?: () => readonly string[];
   readonly onAcceptError?: AcceptErrorListener;
 }

@@ -79,13 +79,13 @@ export class RateMeter {
     return true;
   }
 
-  /** The bucket is full again: a new meter would behave the same. */
+  /** Whether the bucket is full again, so that a new one would behave the same. */
   isIdle(now: number): boolean {
     return this.#tokens + (now - this.#last) * this.#perMs >= this.#burst;
   }
 }
 
-/** Counts what identities hold at the same time, up to a limit for each and one for all together. */
+/** Counts the resources that identities hold at the same time, with a limit per identity and a total limit. */
 export class Places {
   readonly #each: number;
   readonly #together: number;
@@ -97,7 +97,7 @@ export class Places {
     this.#together = together;
   }
 
-  /** @returns the release, to be called once; null if there is no room */
+  /** @returns a release function, to be called once; null if a limit is reached */
   take(identity: string): (() => void) | null {
     const mine = this.#held.get(identity) ?? 0;
     if (mine >= this.#each || this.#taken >= this.#together) return null;
@@ -163,12 +163,12 @@ export class IdentityLimits {
     return this.#sessionRates.take(identity, this.#now());
   }
 
-  /** @returns the release, to be called once; null if there is no room */
+  /** @returns a release function, to be called once; null if a limit is reached */
   openStream(identity: string): (() => void) | null {
     return this.#streams.take(identity);
   }
 
-  /** The same for a unary call. */
+  /** Like `openStream`, for a unary call. */
   openCall(identity: string): (() => void) | null {
     return this.#calls.take(identity);
   }

@@ -25,7 +25,7 @@ export function resetStream(
   });
 }
 
-/** The same without delay. @param call as passed to an interceptor */
+/** Like `resetStream`, without the grace period. @param call as passed to an interceptor */
 export function breakStream(call: unknown): void {
   // grpc-js clients report this code as RESOURCE_EXHAUSTED.
   streamOf(call)?.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);

@@ -1,6 +1,6 @@
 /**
- * The listeners of a node: one gRPC server each for peers, clients and administration, each with its own guard, and the plain
- * HTTP listener for operations. If one of them cannot be opened, none stays open.
+ * Starts the listeners of a node: a gRPC server with its own auth interceptor for each of peers, clients and administration, and the plain
+ * HTTP listener for operations. If one cannot be opened, none stays open.
  */
 
 import { logVerbosity, Server, setLogVerbosity, type UntypedServiceImplementation } from '@grpc/grpc-js';
@@ -44,7 +44,7 @@ export interface ServersOptions {
   readonly metrics: MetricsPage;
   /** Error reasons (src/wire/reasons.ts) why the node cannot do its work; empty if it can. For health and /readyz. */
   readonly unready: () => readonly string[];
-  /** Sentences about some of them, for /readyz. */
+  /** Explanations of those reasons, for /readyz. */
   readonly unreadyDetails?: () => readonly string[];
   readonly limits?: Partial<RpcLimits>;
   readonly onAcceptError?: AcceptErrorListener;
@@ -148,7 +148,7 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
   const { doors, clusterId, calls, tls } = options;
   const guard = new Guard({ listener: name, clusterId, doors, limits, calls });
   const health = new Health(served[name], () => options.unready().length === 0);
-  // Each open call can hold this much memory with an incomplete message, so the limit of the laboratory applies only there.
+  // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
   const used = served[name].filter((service) => service !== 'taa.v1.LabService' || doors.lab !== null);
   const largest = Math.max(...used.map((service) => largestRequest(service, limits)));
   const server = new Server({
@@ -156,7 +156,7 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
     // Twice our own limit: a slightly longer message is refused with a reason (./handlers.ts), a larger one by grpc-js without.
     'grpc.max_receive_message_length': 2 * largest,
     'grpc.max_concurrent_streams': 256,
-    // Statistics that nobody reads, updated with every message.
+    // Channelz would update statistics that nobody reads with every message.
     'grpc.enable_channelz': 0,
     // A dead connection is detected within 15 s, and its streams are freed. To a peer, a ping may wait behind a whole window of
     // data, and on a slow line it needs as much time as the pings of the peer itself (./peers/subscription.ts).

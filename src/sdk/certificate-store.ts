@@ -1,8 +1,8 @@
 /**
- * Verified certificates with their receipts, one file each, never deleted:
- * `certificates/<device>/<year>/<month>/<sequence>.receipt`, by the UTC date of the measurement. A file is the receipt bundle
- * as it was received: `taactl cert verify` and any other verifier read it without this program. On request, the certificate alone lies
- * beside it for OpenSSL: `<sequence>.p7m`, with its chain in `<sequence>.pem`.
+ * Stores verified certificates with their receipts, one file each, never deleted:
+ * `certificates/<device>/<year>/<month>/<sequence>.receipt`, by the UTC date of the measurement. A file is the receipt bundle as received,
+ * so `taactl cert verify` and other verifiers can read it. Optionally the certificate (`<sequence>.p7m`) and its chain (`<sequence>.pem`)
+ * are written beside it for OpenSSL.
  */
 
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
@@ -37,12 +37,12 @@ export interface StoredReceipt {
 export class CertificateStore {
   readonly directory: string;
   readonly #opensslFiles: boolean;
-  /** Writes are done in order: no later certificate is durable before an earlier one, so that a crash leaves no gap. */
+  /** Writes run in order, so that no certificate is durable before an earlier one and a crash leaves no gap. */
   #last: Promise<unknown> = Promise.resolve();
 
   /**
    * @param store the directory that `connect` was given
-   * @param options `opensslFiles` as in `ConnectOptions`, for what this object stores
+   * @param options `opensslFiles` as in `ConnectOptions`; applies to the certificates that this object stores
    */
   constructor(store: string, options: { readonly opensslFiles?: boolean } = {}) {
     this.directory = join(store, 'certificates');
@@ -63,7 +63,7 @@ export class CertificateStore {
     const file = join(this.directory, directoryName(certificate.device), yyyy, mm, name);
     try {
       await this.#keepReplaced(file, certificate.receipt);
-      // The receipt last: a certificate counts as stored once it is there, and is stored again, or fetched, if a crash came before.
+      // Write the receipt last: its presence marks the certificate as stored. After an earlier crash it is stored or fetched again.
       if (this.#opensslFiles) await writeForOpenssl(file.slice(0, -SUFFIX.length), certificate.receipt);
       await writeDurably(file, certificate.receipt);
     } catch (cause) {
@@ -75,8 +75,8 @@ export class CertificateStore {
   }
 
   /**
-   * After a recovery under state machine version 5 or 6, a number can come again. The receipt that had it is then the only proof of an
-   * audit whose records are lost.
+   * Saves a different receipt that is about to be overwritten. After a recovery under state machine version 5 or 6 a sequence number can be
+   * reused, and the old receipt is then the only proof of an audit whose records are lost.
    */
   async #keepReplaced(file: string, receipt: Uint8Array): Promise<void> {
     if (!existsSync(file)) return;
@@ -127,7 +127,7 @@ export class CertificateStore {
     return new Uint8Array(readFileSync(file));
   }
 
-  /** On a volume of its own, a directory that only root may read stands beside those of the devices. */
+  /** Skips `lost+found`, which exists if the store has its own volume, and which only root may read. */
   #devices(): string[] {
     return namesIn(this.directory).filter((name) => name !== 'lost+found');
   }
@@ -151,17 +151,14 @@ async function writeForOpenssl(base: string, receipt: Uint8Array): Promise<void>
 
 const fileName = (sequence: number): string => `${sequence.toString().padStart(DIGITS, '0')}${SUFFIX}`;
 
-/** A device id comes from a node: one that could lead out of the directory is written in hexadecimal. */
+/** A device id comes from a node, so an id that could escape the directory is encoded in hexadecimal. */
 const directoryName = (device: string): string =>
   /^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(device) ? device : `x.${hexOf(bytesOf(device))}`;
 
 const isNoDirectory = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && error.code === 'ENOTDIR';
 
-/**
- * Sorted, without hidden files and those that a crash left unfinished. Empty for a missing directory, or a file.
- * @throws SdkError
- */
+/** Lists a directory in sorted order, without hidden or unfinished files. Empty if the path is missing or is a file. @throws SdkError */
 export function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory)

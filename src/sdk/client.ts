@@ -1,6 +1,6 @@
 /**
- * The shell around the client's state machine (core/session.ts): carries out its effects on connections and files, feeds it
- * timer ticks and messages, and emits events to the program. It makes no decisions.
+ * The I/O shell around the client's state machine (core/session.ts): it carries out effects on connections and files, feeds in timer ticks
+ * and messages, and emits events to the program. It makes no decisions.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -47,9 +47,8 @@ import { NS_PER_MS, durNs, DAY_MS } from '../time/types.js';
 import { formatUtcOf } from '../time/utc-label.js';
 
 /**
- * The other nodes are asked for their distance and whether they can certify: for the first time at a random moment of the second such
- * time, then after pauses that double. Where hundreds of TSAs start together, the connections for this must not keep them from their
- * first audit.
+ * Interval of surveys, which ask the other nodes for their round trip and whether they can certify. The first comes at a random time in the
+ * second interval, and later pauses double. So surveys do not delay the first audits when hundreds of TSAs start together.
  */
 const SURVEY_MS = 60_000;
 const LONGEST_SURVEY_MS = 8 * SURVEY_MS;
@@ -76,14 +75,14 @@ export class TsaClient {
   readonly #timers: NodeJS.Timeout[] = [];
   #nextSurvey: NodeJS.Timeout | undefined;
   #endTicks: () => void = () => undefined;
-  /** Since the client's state machine was told of the last one. */
+  /** Ticks since the last one that was passed to the state machine. */
   #ticks = 0;
   #connection: Connection = { kind: 'disconnected' };
   /** The last error since the interlock was open: usually the reason why it is closed. */
   #lastError: ErrorNotice | null = null;
   #closed = false;
   readonly #ended = new AbortController();
-  /** One after the other: two may be for the same file. */
+  /** Reports are fetched one at a time, because two requests may write the same file. */
   #lastReport: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | null = null;
   /** Writes in progress; `close` waits for them. */
@@ -129,14 +128,14 @@ export class TsaClient {
     this.#nodes = new Nodes(options, (event) => {
       if (!this.#closed) this.#handle(event);
     });
-    // For the first time once the program could add its listeners.
+    // The first check is deferred, so that the program can add its listeners.
     this.#timers.push(setTimeout(this.#tellOfEnd, 0), setInterval(this.#tellOfEnd, DAY_MS));
     void this.#start();
   }
 
   /**
-   * Distributed time. The true time lies in [earliest, latest]; `best` never goes back unless the state was `unsynchronised`
-   * in between, as it is until a node has told the time. Returns at once and never throws.
+   * Returns distributed time. The true time lies in [earliest, latest]. `best` never goes back unless the state was `unsynchronised` in
+   * between, as it is until a node has answered. Returns at once and never throws.
    */
   now(): ServedTime {
     return this.#clock.now(monotonicNow());
@@ -151,7 +150,7 @@ export class TsaClient {
     return this.#session.assertMayIssue();
   }
 
-  /** The same without throwing, and the connection: for status pages. */
+  /** Returns the status of the interlock and the connection without throwing, e.g. for status pages. */
   state(): ClientState {
     const connection: Connection = this.#closed ? { kind: 'disconnected' } : this.#connection;
     return { interlock: this.#session.interlock.status(readLocalClocks()), connection };
@@ -232,7 +231,7 @@ export class TsaClient {
     clearTimeout(this.#nextSurvey);
     this.#endTicks();
     for (const stream of this.#streams.values()) stream.hangUp();
-    // The end of one write may start the next.
+    // A finished write may start the next one.
     while (this.#writing.size > 0) await Promise.all(this.#writing);
     await this.#use.close();
     this.#nodes.close();
@@ -250,7 +249,7 @@ export class TsaClient {
     ]);
     enough.abort();
     if (this.#closed) return;
-    // Before the first event: its listener may call `close`, which ends them.
+    // Start the timers before the first event, because a listener may call `close`, which stops them.
     this.#endTicks = everyTick(this.#tick);
     this.#surveyLater((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
     this.#handle({ kind: 'tick', ticks: 1 });
@@ -270,7 +269,7 @@ export class TsaClient {
     }, afterMs);
   }
 
-  /** The node of the session tells its time all along. */
+  /** Surveys all nodes except that of the session, which answers time queries anyway. */
   #survey(): Promise<void> {
     return this.#nodes.survey(this.#connection.kind === 'connected' ? this.#connection.node : null);
   }
@@ -294,7 +293,7 @@ export class TsaClient {
 
   #handle(event: ClientEvent): void {
     const effects = this.#session.handle(event);
-    // First what nodes wait for: the program's listeners may be slow.
+    // Effects that nodes wait for come first, because the program's listeners may be slow.
     for (const effect of effects) if (effect.kind !== 'notify') this.#carryOut(effect);
     for (const effect of effects) if (effect.kind === 'notify') this.#happened(effect.notice);
   }
@@ -348,12 +347,12 @@ export class TsaClient {
   }
 
   async #checkHistory(link: number, node: string, order: number): Promise<void> {
-    // A log that lost this order reaches its leaf again only after the recovery.
+    // If a recovery lost this order, the log reaches the order's leaf index again only after that recovery.
     const wasRecovered = await this.#nodes.channelTo(node).wasRecovered(order + 1);
     this.#handle({ kind: 'historyChecked', link, order, wasRecovered });
   }
 
-  /** They would be lost on a program that does not listen. */
+  /** Requests notices only if the program listens for them; otherwise they would be lost. */
   #withNotices(message: SessionRequest): SessionRequest {
     return message.kind === 'hello' ? { ...message, notices: this.#listeners.has('notice') } : message;
   }
@@ -399,7 +398,7 @@ export class TsaClient {
     });
   }
 
-  /** The node of the session first: its notice may be ahead of the others. */
+  /** The nodes to ask for a report. The session's node is first, because it may have the report before the others. */
   readonly #reportSources = () => {
     const first = this.#connection.kind === 'connected' ? [this.#connection.node] : [];
     const names = new Set([...first, ...this.#options.endpoints.map(({ node }) => node)]);
@@ -417,7 +416,7 @@ export class TsaClient {
     return this.#nodes.channelTo(this.#connection.node).receipt(device, sequence);
   }
 
-  /** Stored as evidence; it permits nothing. */
+  /** Verifies and stores a missed certificate as evidence. It does not open the interlock. */
   async #keepMissed(receipt: Uint8Array, device: string, sequence: number): Promise<void> {
     if (this.#closed) return;
     let certificate: VerifiedCertificate;
@@ -441,7 +440,7 @@ export class TsaClient {
 
   // ---- events ------------------------------------------------------------------------------------------------------
 
-  /** The client's own state is updated first: a listener may ask for it. */
+  /** Updates the client's own state before emitting, because a listener may read it. */
   #happened(notice: ClientNotice): void {
     this.#learn(notice);
     this.#tell(notice);
@@ -451,7 +450,7 @@ export class TsaClient {
     switch (notice.kind) {
       case 'certificate':
         this.#newest.stored(notice.certificate);
-        // What it rejects with is an SdkError of the certificate store.
+        // The promise rejects only with an SdkError of the certificate store.
         this.#missed.before(notice.certificate).catch(this.#tellError);
         break;
       case 'verdict':
@@ -485,7 +484,7 @@ export class TsaClient {
         break;
       case 'connection':
       case 'interlock':
-        // As it is now: a listener that was called just before may have closed the client.
+        // Read the current state, because an earlier listener may have closed the client.
         this.#listeners.tell('state', this.state());
         break;
       case 'error':
@@ -494,14 +493,14 @@ export class TsaClient {
     }
   }
 
-  /** Deferred: the clock is read in the middle of a decision of the session, which a listener must not re-enter. */
+  /** The error is deferred, because the clock is read in the middle of a session's decision, which a listener must not re-enter. */
   readonly #ownClockFailed = (detail: string, cause: unknown): void => {
     setImmediate(() =>
       this.#happened({ kind: 'error', code: 'CLOCK_UNREADABLE', detail, retryable: true, cause }),
     );
   };
 
-  /** Until the certificate has expired, nothing else hints at its end. */
+  /** Warns that the TSA's TLS certificate expires soon, which nothing else would reveal in time. */
   readonly #tellOfEnd = (): void => {
     const warning = endWarning(this.#options.credential.daysLeft());
     if (warning !== null)

@@ -1,6 +1,6 @@
 /**
- * How far a node is, by the time that its machine takes to accept a TCP connection. That costs the node next to nothing and, unlike
- * an answer of the node itself, does not grow while a crowd of clients connects.
+ * Measures the distance to a node as the time to open a TCP connection. That costs the node almost nothing and, unlike an RPC, does not
+ * take longer when many clients connect.
  */
 
 import { connect } from 'node:net';
@@ -22,7 +22,7 @@ export function distanceTo(address: string, withinMs: number): Promise<DurNs | n
       resolve(distance);
     };
     const timer = setTimeout(() => answered(null), withinMs);
-    // A name has to be looked up first, which is no distance.
+    // The name lookup does not count towards the round trip.
     socket.once('lookup', () => (sent = monotonicNow()));
     socket.once('connect', () => answered(durNs(monotonicNow() - sent)));
     socket.once('error', () => answered(null));

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import { makeDirectoryNow } from '../files/new-file.js';
 
-/** As large as a receipt: a full disk may still have room for an empty file. */
+/** The probe is as large as a receipt, because a full disk may still have space for an empty file. */
 const PROBE_BYTES = 16_384;
 
 /** Also creates the directories above the file. */
@@ -16,9 +16,8 @@ export async function writeDurably(file: string, bytes: Uint8Array): Promise<voi
 }
 
 /**
- * Creates the directory if it is missing, then writes and removes a file in it: a full or read-only disk shows itself only then. The
- * file is not synced: disks say at `write`, and file servers at `close`, that there is no room.
- * @throws Error of the system if that fails
+ * Creates the directory if it is missing, then writes and removes a file in it, to detect a full or read-only disk. No sync is needed:
+ * disks report lack of space at `write`, and file servers at `close`. @throws the system's error if that fails
  */
 export function probeDirectory(directory: string): void {
   makeDirectoryNow(directory);

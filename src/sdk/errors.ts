@@ -29,7 +29,7 @@ const ownRemedies = {
   CLOCK_UNREADABLE:
     'Correct `clock.now`: it must return TAI nanoseconds as a bigint, or null while it does not know the time, and not throw.',
   WRONG_NODE: 'Correct `endpoints`: each must name the node that listens at its address.',
-  // A reason of the nodes whose own remedy is for people who sign orders. Here, a node's record of this TSA was refused.
+  // Overrides the general remedy, which addresses people who sign orders. Here a node's record about this TSA was refused.
   COMMAND_REFUSED:
     'Do nothing: the client tries another node. If it lasts, tell the operator of the TAA, whose audit log says why.',
   SESSION_ENDED: 'Do nothing: the client opens another session.',
@@ -44,7 +44,7 @@ const hasOwnRemedy = (code: string): code is keyof typeof ownRemedies => Object.
 export class SdkError extends Error {
   override readonly name = 'SdkError';
   readonly code: SdkErrorCode;
-  /** It may go away by itself. False: somebody has to act. Either way, a running client keeps trying. */
+  /** True if the error may go away by itself, false if somebody has to act. Either way, a running client keeps trying. */
   readonly retryable: boolean;
   /** What to do about it, as a sentence. */
   readonly remedy: string;
@@ -62,6 +62,6 @@ export class SdkError extends Error {
   }
 }
 
-/** A code from a node or the state machine as one of ours; INTERNAL if it is unknown. */
+/** Converts a code from a node or the state machine to an SDK error code; INTERNAL if it is unknown. */
 export const sdkErrorCode = (code: string): SdkErrorCode =>
   isErrorReason(code) || hasOwnRemedy(code) ? code : 'INTERNAL';

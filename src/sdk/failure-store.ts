@@ -1,6 +1,6 @@
 /**
- * The audits that ended without a certificate, as the nodes told them: `failures/<year>/<month>/<day>.jsonl` by the UTC date, one line of
- * JSON each. They explain the gaps between the certificates. Nobody has signed them: the evidence is in the log of the TAA.
+ * Stores the audits that ended without a certificate, as the nodes reported them: `failures/<year>/<month>/<day>.jsonl` by UTC date, one
+ * line of JSON each. They explain the gaps between certificates. They are unsigned: the evidence is in the TAA's log.
  */
 
 import { readFileSync } from 'node:fs';
@@ -11,9 +11,9 @@ import { namesIn } from './certificate-store.js';
 import type { VerdictEvent } from './core/events.js';
 import { SdkError } from './errors.js';
 
-/** Some 3,000 lines: enough for a failure every minute. After that, the day has one more line, which says so. */
+/** Size limit of a day's file: about 3,000 lines, enough for a failure every minute. The last line is marked `dayIsFull`. */
 export const MAX_DAY_BYTES = 512 * 1024;
-/** Where the disk hangs, later ones are left out. */
+/** Maximum number of queued writes. If the disk hangs, further failures are dropped. */
 const MAX_WAITING = 1_000;
 const MAX_REASON = 64;
 const NEWLINE = 0x0a;
@@ -22,7 +22,7 @@ const NEWLINE = 0x0a;
 export interface StoredFailure {
   /** When the outcome arrived: by distributed time or, without that, by the clock of the host. */
   readonly utc: string;
-  /** The node that told it. */
+  /** The node that reported the outcome. */
   readonly node: string;
   /** Number of the audit; 0 if it had none yet. */
   readonly sequence: number;
@@ -36,7 +36,10 @@ export interface StoredFailure {
   readonly dayIsFull?: true;
 }
 
-/** Null for an audit with a certificate, and for one that may still get it. @param utc e.g. 2026-11-24T12:00:00.000Z */
+/**
+ * Converts an outcome to a stored failure; null if the audit has a certificate or may still get one. @param utc e.g.
+ * 2026-11-24T12:00:00.000Z
+ */
 export function failureOf({ node, outcome }: VerdictEvent, utc: string): StoredFailure | null {
   const { sequence, voided, reason, low, high, receipt } = outcome;
   const verdict = voided ? 'voided' : outcome.verdict;
@@ -63,7 +66,7 @@ export class FailureStore {
     this.directory = join(store, 'failures');
   }
 
-  /** Resolves once it is durable, or at once if its day is full. */
+  /** Resolves once the failure is durable, or at once if its day's file is full. */
   store(failure: StoredFailure): Promise<void> {
     if (this.#waiting >= MAX_WAITING) return Promise.reject(new Error('the disk does not keep up'));
     this.#waiting += 1;
@@ -87,7 +90,7 @@ export class FailureStore {
     try {
       const { size } = await handle.stat();
       if (size >= MAX_DAY_BYTES) return;
-      // A crash may have left half a line, which must not take this one with it.
+      // A crash may have left half a line. Start a new line, so that this entry stays readable.
       const isCut = size > 0 && (await handle.read(new Uint8Array(1), 0, 1, size - 1)).buffer[0] !== NEWLINE;
       const lineOf = (told: StoredFailure): string => `${isCut ? '\n' : ''}${JSON.stringify(told)}\n`;
       const isLast = size + Buffer.byteLength(lineOf(failure)) >= MAX_DAY_BYTES;

@@ -21,8 +21,8 @@ export interface TsaClientEvents {
   /** A stop order, which is already in effect; null after its release. */
   stop: [stop: Stop | null];
   /**
-   * The time authority tells the subscriber something. It is acknowledged, on record, as soon as the listener returns: pass it on to people
-   * before. Add the listener right after `connect`: notices come only to programs that have one.
+   * A notice from the time authority to the subscriber. It is acknowledged, on record, as soon as the listener returns, so forward it
+   * before returning. Add the listener right after `connect`: only programs that have one receive notices.
    */
   notice: [notice: Notice];
   /** The interlock opened, closed or is closed for another reason; or the connection changed. */
@@ -49,7 +49,7 @@ export class Listeners {
     return this.#events.listenerCount(event) > 0;
   }
 
-  /** Before the program's own listeners: one that throws keeps those after it from being called. */
+  /** Adds a listener before the program's own, because a listener that throws keeps later ones from being called. */
   addFirst<K extends keyof TsaClientEvents>(event: K, listener: Listener<K>): void {
     this.#events.prependListener(event, listener as never);
   }
@@ -58,9 +58,9 @@ export class Listeners {
     this.#events.off(event, listener as never);
   }
 
-  /** An exception in a listener belongs to the program: it is thrown again outside of the client's own work. */
+  /** Calls the listeners. An exception from one is rethrown asynchronously, so that it cannot interrupt the client. */
   tell<K extends keyof TsaClientEvents>(event: K, ...args: TsaClientEvents[K]): void {
-    // An emitter throws an error that nobody listens to.
+    // EventEmitter would throw an `error` event that has no listener.
     if (event === 'error' && this.#events.listenerCount('error') === 0) return;
     try {
       this.#events.emit(event, ...(args as never));

@@ -13,9 +13,9 @@ import { NS_PER_MS, monoNs } from '../time/types.js';
 export const monotonicNow = (): MonoNs => monoNs(process.hrtime.bigint());
 
 /**
- * /proc/uptime, opened once: `os.uptime()` opens it at each call and, if the process has no file descriptor left, silently gives
- * whole seconds, as after a jump. On other systems the uptime always has whole seconds or follows the wall clock, but there the
- * monotonic clock runs on during a suspend, and the lease simply ends. In a Linux sandbox without this file no suspend is detected.
+ * /proc/uptime, opened once. `os.uptime()` opens it at each call and, when out of file descriptors, silently returns whole seconds, which
+ * looks like a jump. Other systems have no usable uptime, but their monotonic clock runs on during a suspend, so the lease simply ends. In
+ * a Linux sandbox without this file no suspend is detected.
  */
 const uptimeFile = openUptime();
 const uptimeText = Buffer.alloc(64);
@@ -24,7 +24,7 @@ const ATTEMPTS = 3;
 
 export function readLocalClocks(): LocalClocks {
   let clocks = readOnce();
-  // The process may lose the processor between the readings, and a small jump would hide in a wide reading.
+  // Retry a slow reading: the process may have been preempted, and a small jump could hide in the gap.
   for (let i = 1; i < ATTEMPTS && clocks.after - clocks.before > SLOW_READ; i += 1) clocks = readOnce();
   return clocks;
 }

@@ -1,6 +1,6 @@
 /**
  * Fetches certificates that this TSA never received, because their audits ended while it was down or had no session. Nodes keep the
- * last audits of each device at hand: whenever a certificate arrives, those that are missing before it are fetched.
+ * receipts of each device's last audits, so whenever a certificate arrives, the missing ones before it are fetched.
  */
 
 import type { CertificateStore } from './certificate-store.js';
@@ -24,11 +24,11 @@ export interface MissedDeps {
 export class MissedCertificates {
   readonly #deps: MissedDeps;
   #device = '';
-  /** Up to this audit, the store was checked. */
+  /** The store has been checked up to this sequence number. */
   #lookedUpTo = 0;
   /**
-   * Audits that may have a certificate, now or later, but none in the store → the audit with which to ask for it next. Some never
-   * get one, because a failure is reported without its sequence number: they are asked for less and less often.
+   * Maps each audit whose certificate may be missing to the sequence number at which to ask for it next. Some never get a certificate,
+   * because a failure is reported without its sequence number, so retries back off.
    */
   readonly #missing = new Map<number, number>();
   /** Recent audits that are known to have no certificate. */
@@ -39,16 +39,16 @@ export class MissedCertificates {
     this.#deps = deps;
   }
 
-  /** An audit has its outcome, perhaps without a certificate. */
+  /** Notes an outcome without a certificate, so that none is fetched for it. */
   told({ sequence, receipt }: Pick<OutcomeMessage, 'sequence' | 'receipt'>): void {
-    // 0: it has no sequence number, or none yet.
+    // Sequence 0 means that the audit has no number, or none yet.
     if (sequence === 0 || receipt.length > 0) return;
     this.#missing.delete(sequence);
     this.#without.add(sequence);
   }
 
   /**
-   * This certificate was stored: fetches what is missing before it. The next certificate is the next attempt.
+   * Fetches the certificates missing before this newly stored one. Failed fetches are retried with the next certificate.
    * @throws SdkError STORE_UNUSABLE when the store cannot be read
    */
   async before({ device, sequence }: Pick<VerifiedCertificate, 'device' | 'sequence'>): Promise<void> {
@@ -66,7 +66,7 @@ export class MissedCertificates {
       try {
         await this.#fetch(device, missing, sequence);
       } catch {
-        // The session reports what is wrong with the network or the disk. If it is this receipt, the others are fetched all the same.
+        // The session reports network and disk faults. If only this receipt is at fault, the others are still fetched.
       }
     }
     this.#fetching = false;

@@ -1,4 +1,4 @@
-/** The newest certificate of a TSA: of this run, or before the first one, of those in its store. */
+/** Tracks a TSA's newest certificate: from this run or, before the first one arrives, from its store. */
 
 import type { BundleTrust } from '../verify/certificate/bundle.js';
 import { nodeVerifier } from '../base/crypto.js';
@@ -39,7 +39,7 @@ export class NewestCertificate {
     return newest.reduce((a, b) => (isLater(b, a) ? b : a), null);
   }
 
-  /** A directory that cannot be read is reported, and hides nothing in the others. */
+  /** Reports an unreadable directory and returns the fallback, so that the other directories are still searched. */
   #orTold<T>(read: () => T, otherwise: T): T {
     try {
       return read();
@@ -64,6 +64,6 @@ export class NewestCertificate {
   }
 }
 
-/** By time, not by sequence number: a TSA that was registered again is another device, whose audits start at 1. */
+/** Compares by time, not by sequence number: a TSA that was registered again is a new device, whose audits start at 1. */
 const isLater = (one: VerifiedCertificate | null, other: VerifiedCertificate | null): boolean =>
   one !== null && (other === null || one.measuredAt > other.measuredAt);

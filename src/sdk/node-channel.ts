@@ -1,6 +1,6 @@
 /**
- * The connection to one node: kept open, with at most one session on it, and a short call that measures the distance.
- * Messages go in and out in our own types; protobuf ends here.
+ * The gRPC connection to one node. It stays open and carries at most one session, plus short calls such as surveys. Callers use our own
+ * message types; protobuf conversion happens here.
  */
 
 import { connectivityState } from '@grpc/grpc-js';
@@ -38,24 +38,24 @@ export interface SessionListener {
   lost(failure: LinkFailure | null): void;
 }
 
-/** Errors that did not come from the node: they say nothing about its distance. */
+/** Errors that did not come from the node, and so say nothing about its distance. */
 const unanswered: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
 const QUESTION_DEADLINE_MS = 2_000;
 /** Records are published within two seconds. */
 const CHECKPOINT_DEADLINE_MS = 5_000;
 
-/** @param members the changes of the members, as they come with a checkpoint. Null if they cannot be read */
+/** Whether the membership changes that came with a checkpoint include a recovery; null if they cannot be decoded. */
 const hasRecovery = (members: Uint8Array): boolean | null =>
   members.length > 0 &&
   orNull(() => decodeMembershipSteps(members).some(({ allowed }) => allowed !== undefined));
-/** Questions for reports take turns at a node. */
+/** Long, because a node queues requests for reports. */
 const REPORT_DEADLINE_MS = 20_000;
 /** The audit has no certificate, or none yet. */
 const withoutCertificate: readonly string[] = ['NOT_FOUND', 'NOT_YET_PUBLISHED'];
 
 export class NodeChannel {
   readonly #client: Clients['taa.v1.TimeService'];
-  /** Why the server at the address is not the node, by the last handshake; null if it is. */
+  /** Why the last handshake rejected the server at this address; null if it is the expected node. */
   #refusal: Error | null = null;
   #closed = false;
 
@@ -73,7 +73,7 @@ export class NodeChannel {
     this.#client.getChannel().getConnectivityState(true);
   }
 
-  /** A call needs no handshake. */
+  /** Whether the connection is open, so that a call needs no handshake. */
   get isConnected(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
@@ -85,13 +85,13 @@ export class NodeChannel {
     });
   }
 
-  /** For grpc-js a server with the wrong certificate is one that cannot be reached. */
+  /** Reports a server with the wrong certificate as WRONG_NODE; grpc-js only calls it unreachable. */
   #explained(failure: LinkFailure): LinkFailure {
     if (this.#refusal === null || failure.code !== 'UNREACHABLE') return failure;
     return { code: 'WRONG_NODE', message: this.#refusal.message, retryable: false, cause: failure.cause };
   }
 
-  /** Calls GetTime once. Null if nobody answered; an error of the node is an answer, too: it has no time. */
+  /** Calls GetTime once; null if there was no response. An error from the node counts as a response, meaning that it has no time. */
   survey(nonce: Uint8Array): Promise<Survey | null> {
     if (this.#closed) return Promise.resolve(null);
     return new Promise((resolve) => {
@@ -203,7 +203,7 @@ class Stream implements SessionStream {
   }
 
   #received(proto: ProtoResponse): void {
-    // No known message: a newer node sent one that this release cannot know (proto/taa/v1/time.proto, SessionResponse).
+    // Ignore an unknown message, which a newer node may send (proto/taa/v1/time.proto, SessionResponse).
     if (this.#over || proto.message === undefined) return;
     let message: SessionResponse;
     try {
@@ -218,7 +218,7 @@ class Stream implements SessionStream {
 
   #lost(failure: LinkFailure | null): void {
     if (this.#over) return;
-    // grpc-js emits `end` before `error` in the same turn, and the error says more.
+    // grpc-js emits `end` just before `error`, so wait for the more informative error.
     if (failure === null) {
       setImmediate(() => this.#finish(null));
       return;

@@ -1,4 +1,4 @@
-/** The nodes of the cluster as one client reaches them: a connection to each, made when it is first needed, and how far they are. */
+/** One client's connections to the cluster's nodes, each opened when first needed, and the surveys that measure their distance. */
 
 import { randomBytes } from 'node:crypto';
 import type { ClientEvent, Survey } from './core/events.js';
@@ -9,14 +9,14 @@ import { NodeChannel } from './node-channel.js';
 import type { CheckedOptions, Endpoint } from './options.js';
 import { SharedAnswers } from './shared-answers.js';
 
-/** The first session waits no longer than this to know which node is near and fit. */
+/** Longest time that the first session waits to learn which node is near and fit. */
 export const FIRST_SURVEY_MS = 400;
 
-/** Nodes whose distance differs by less than this are equally near: each client takes one of them by chance. Unit: ns. */
+/** Nodes whose round trips differ by less than this count as equally near, and each client picks one at random. Unit: ns. */
 const EQUALLY_NEAR = 500_000;
 
 const knownDistances = new SharedAnswers<DurNs>();
-/** Only what is well is shared: a node may refuse one client and not the next. */
+/** Only positive results are shared between clients, because a node may refuse one client and accept the next. */
 const knownFit = new SharedAnswers<true>();
 
 type Found = Extract<ClientEvent, { readonly kind: 'located' | 'surveyed' | 'unanswered' }>;
@@ -65,11 +65,11 @@ export class Nodes {
     const [nearest] = distances
       .filter((found) => found !== null)
       .sort((a, b) => Number(a.roundTrip - b.roundTrip));
-    // No answer in time: where this machine is busy, more questions would not help.
+    // If no node answered in time, this machine may be busy, and a survey would not help.
     if (nearest !== undefined && !(await this.#isFit(nearest))) await this.survey(null);
   }
 
-  /** Asks every node but one. */
+  /** Surveys every node except `except`. */
   async survey(except: string | null): Promise<void> {
     const others = this.#options.endpoints.filter(({ node }) => node !== except);
     await Promise.all(others.map(({ node }) => this.#ask(node)));
@@ -80,7 +80,7 @@ export class Nodes {
     for (const channel of this.#channels.values()) channel.close();
   }
 
-  /** Its distance is known, so that one question is enough. */
+  /** Checks a node with a single query, since its distance is already known. */
   async #isFit({ node, address, roundTrip }: Endpoint & { readonly roundTrip: DurNs }): Promise<boolean> {
     const fit = await knownFit.about(`${node} ${address}`, async () => {
       const answer = this.#closed ? null : await this.channelTo(node).survey(randomBytes(16));
@@ -98,7 +98,7 @@ export class Nodes {
   async #answerOf(node: string): Promise<Survey | null> {
     if (this.#closed) return null;
     const channel = this.channelTo(node);
-    // The first call would include the handshake.
+    // Discard the first call, whose round trip would include the handshake.
     if (!channel.isConnected) await channel.survey(randomBytes(16));
     return channel.survey(randomBytes(16));
   }

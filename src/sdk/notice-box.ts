@@ -1,6 +1,7 @@
 /**
- * Notices of the time authority for the subscriber. Each reaches the program at least once, and mostly exactly once: the file `NOTICES` in the
- * store holds the number of the last one, and what comes again is only acknowledged again. A node hears of it once that is durable.
+ * Receives the time authority's notices for the subscriber. Each reaches the program at least once, and usually exactly once: the file
+ * `NOTICES` in the store holds the number of the last one, and a repeated notice is only acknowledged again. The acknowledgement is sent
+ * once the file is durable.
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,23 +11,23 @@ import { encode } from '../base/cbor.js';
 import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
 import { writeDurably } from './durable-file.js';
 
-/** What the time authority tells its subscriber. */
+/** A message from the time authority to its subscriber. */
 export interface Notice {
-  /** Counts up, with gaps. A notice that comes again has the same number. */
+  /** Increases, with gaps. A repeated notice has the same number. */
   readonly number: number;
-  /** What it is about, e.g. `interruptionPlanned`; later releases have further ones. */
+  /** The kind of notice, e.g. `interruptionPlanned`. Later releases may add more. */
   readonly topic: string;
   /** One line, in the language of the subscriber or in English. */
   readonly subject: string;
   readonly text: string;
-  /** The facts in it: times in UTC, devices by their opaque id. */
+  /** The notice's data: times in UTC, devices by their opaque id. */
   readonly values: Readonly<Record<string, string>>;
 }
 
 export interface NoticeBoxOptions {
   readonly store: string;
   readonly cluster: string;
-  /** With the key of the TLS certificate. */
+  /** Signs with the key of the TLS certificate. */
   readonly sign: (statement: Uint8Array) => Uint8Array;
   readonly tell: (notice: Notice) => void;
 }
@@ -35,7 +36,7 @@ export class NoticeBox {
   readonly file: string;
   readonly #options: NoticeBoxOptions;
   #last: number;
-  /** One after the other: the file must not go back. */
+  /** Writes are serialised, so that the stored number never decreases. */
   #writing: Promise<void> = Promise.resolve();
 
   constructor(options: NoticeBoxOptions) {
@@ -44,7 +45,10 @@ export class NoticeBox {
     this.#last = this.#read();
   }
 
-  /** @param send to the node from which it came. Rejects if the store cannot be written; the notice comes again then */
+  /**
+   * Delivers a notice and acknowledges it. Rejects if the store cannot be written; the node then repeats the notice.
+   * @param send sends to the node that the notice came from
+   */
   received(
     { notice: number, topic, subject, text, values }: NoticeMessage,
     send: (message: SessionRequest) => void,
@@ -67,7 +71,7 @@ export class NoticeBox {
 
   #encode = (notice: number): Uint8Array => encode({ v: 1, cluster: this.#options.cluster, notice });
 
-  /** Without a file that can be read, notices that are still owed come again. */
+  /** Reads the last notice number; −1 if the file is unreadable, so that unacknowledged notices are delivered again. */
   #read(): number {
     try {
       const bytes = readFileSync(this.file);

@@ -59,9 +59,7 @@ export interface ConnectOptions {
    * error). Where chronyd runs, that takes `maxslewrate 500` or less in its configuration. Unit: parts per billion.
    */
   readonly rateErrorPpb?: number;
-  /**
-   * Write the certificate (`.p7m`) and its chain (`.pem`) beside each receipt, for whoever has only OpenSSL. Default: false.
-   */
+  /** Write the certificate (`.p7m`) and its chain (`.pem`) beside each receipt, for verification with OpenSSL. Default: false. */
   readonly opensslFiles?: boolean;
 }
 
@@ -89,7 +87,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
   if (store === '') throw invalid('`store` names no directory');
   if (auditEveryNs !== undefined) requireInterval(auditEveryNs);
   if (clock !== undefined) requireClock(clock);
-  // No node accepts control characters: no session would ever begin.
+  // Nodes reject control characters, so no session would ever open.
   if (software.length > 64 || !/^\P{Cc}+$/u.test(software)) {
     throw invalid('`software` must have 1 to 64 characters, and no control characters');
   }
@@ -108,7 +106,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
     );
   }
   for (const { node } of endpoints) {
-    // Not compared with the genesis, which does not know the members that joined later.
+    // Names are not compared with the genesis, which does not list members that joined later.
     if (!isIdentityName(node)) throw invalid(`endpoint ${JSON.stringify(node)} is not a name of a node`);
   }
   return {
@@ -125,7 +123,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
   };
 }
 
-/** A JavaScript program may leave one out. */
+/** Checks the required options, which a JavaScript caller may omit. */
 function requireAll(given: unknown): void {
   const options = (given ?? {}) as Readonly<Record<string, unknown>>;
   const missing = ['cluster', 'trust', 'endpoints', 'tls', 'store'].find((name) => options[name] == null);
@@ -156,7 +154,7 @@ function requireClock({ timescale, now }: { readonly timescale: unknown; readonl
   if (typeof now !== 'function') throw invalid('`clock.now` must be a function');
 }
 
-/** The last one that verified: a program with many clients has one cluster, and the signatures cost more than a connection. */
+/** The last genesis that verified. Clients of one program share a cluster, and verifying costs more than connecting. */
 let verified: OpenedGenesis | null = null;
 
 interface OpenedGenesis {

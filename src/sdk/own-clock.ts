@@ -6,7 +6,7 @@ import type { TsaClock } from './options.js';
 export class OwnClock {
   readonly #clock: TsaClock;
   readonly #failed: (detail: string, cause?: unknown) => void;
-  /** The clock is read several times a second, and a lasting failure is reported once. */
+  /** Set once a lasting failure has been reported, since the clock is read several times a second. */
   #told = false;
 
   constructor(clock: TsaClock, failed: (detail: string, cause?: unknown) => void) {

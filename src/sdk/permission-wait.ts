@@ -4,7 +4,7 @@ import type { InterlockStatus, Permission } from './core/interlock.js';
 import { SdkError } from './errors.js';
 import type { Listeners } from './listeners.js';
 
-/** Longest delay of a Node timer: with a longer one it fires at once. */
+/** Longest delay of a Node timer; a timer with a longer delay fires at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Waited {

@@ -1,4 +1,4 @@
-/** The monthly report of the device's subscriber: fetched from any node that has it, verified by its receipt, and kept in the store. */
+/** Fetches the monthly report of the device's subscriber from any node that has it, verifies it by its receipt, and stores it. */
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,19 +12,19 @@ import { RpcError } from '../wire/rpc-error.js';
 import { writeDurably } from './durable-file.js';
 import { SdkError } from './errors.js';
 
-/** All devices of a subscriber get the notice at once, and the file takes some seconds to every node. */
+/** Retries are needed because all devices of a subscriber get the notice at once, and the file takes seconds to reach every node. */
 const ROUNDS = 5;
 const PAUSE_MS = 1_000;
 
 /** A monthly report that the cluster made and confirmed. */
 export interface Report {
-  /** Opaque id. */
+  /** Opaque id of the subscriber. */
   readonly subscriber: string;
   /** In UTC, e.g. 2026-11. */
   readonly month: string;
-  /** 1, and one more for each correction. */
+  /** Starts at 1, and increases with each correction. */
   readonly number: number;
-  /** Of `bytes`, hexadecimal: the pages of the report print it. */
+  /** SHA-256 of `bytes` in hexadecimal, as printed on the report's pages. */
   readonly sha256: string;
   /** The report itself, CBOR. */
   readonly bytes: Uint8Array;
@@ -37,14 +37,14 @@ export interface ReportsDeps {
   readonly store: string;
   readonly trust: BundleTrust;
   readonly verifier: SignatureVerifier;
-  /** One for each node, in the order in which they are asked. */
+  /** A fetch function for each node, in the order in which they are tried. */
   readonly nodes: () => readonly Parameters<typeof collectReport>[0][];
-  /** As the device's certificates name it; null before it has one. */
+  /** The subscriber named in the device's certificates; null before the first certificate. */
   readonly subscriber: () => string | null;
   readonly closed: AbortSignal;
 }
 
-/** @param number null: the newest @throws SdkError */
+/** @param number the report's number; null for the newest @throws SdkError */
 export async function fetchReport(deps: ReportsDeps, month: string, number: number | null): Promise<Report> {
   if (typeof month !== 'string' || parseMonth(month) === null)
     throw new SdkError('OPTIONS_INVALID', 'the month of a report is written like 2026-11');
@@ -91,7 +91,7 @@ function errorOf(cause: unknown): SdkError {
   return new SdkError(reason, detail, { cause });
 }
 
-/** A forgery first. Then a node that answered and may have the report soon; one that is lost says nothing about it. */
+/** Picks the error to report: a failed verification first, then a node that may have the report soon, an unreachable node last. */
 function mostTelling(errors: readonly SdkError[]): SdkError {
   const answered = errors.filter(({ code }) => code !== 'UNREACHABLE' && code !== 'DEADLINE_EXCEEDED');
   return (
@@ -103,7 +103,7 @@ function mostTelling(errors: readonly SdkError[]): SdkError {
   );
 }
 
-/** The report last: where it is, so is its receipt. */
+/** Writes the receipt first, so that a stored report always has its receipt. */
 async function stored(report: Report): Promise<Report> {
   try {
     await writeDurably(`${report.file}.receipt`, report.receipt);

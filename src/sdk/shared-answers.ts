@@ -1,14 +1,14 @@
-/** The clients of one program run on the same machine: what one of them has just asked, the others need not ask again. */
+/** A short-lived cache that lets the clients of one program share query results, since they run on the same machine. */
 
-/** Long enough for hundreds that start together. */
+/** Long enough for hundreds of clients that start together. */
 const FRESH_MS = 2_000;
 
 export class SharedAnswers<Answer> {
   readonly #answers = new Map<string, { readonly at: number; readonly answer: Promise<Answer | null> }>();
 
   /**
-   * @param subject equal for equal questions
-   * @param ask null: there was no answer, and the next one asks again
+   * @param subject the cache key
+   * @param ask runs the query; a null result is not shared, so the next caller queries again
    */
   async about(subject: string, ask: () => Promise<Answer | null>): Promise<Answer | null> {
     const known = this.#answers.get(subject);

@@ -1,4 +1,4 @@
-/** Keeps the lock of a store (./store-lock.ts) while a client runs, and tells when another program has it. */
+/** Holds the lock of a store (./store-lock.ts) while a client runs, and reports when another program has it. */
 
 import type { StoreLock } from './store-lock.js';
 
@@ -8,7 +8,7 @@ export class SoleUse {
   #other: string | null = null;
   #timer: NodeJS.Timeout | undefined;
   readonly #closing = new AbortController();
-  /** The question to the file that is under way. */
+  /** The lock operation in progress. */
   #asking: Promise<unknown> = Promise.resolve();
   #alone: () => void = () => undefined;
 
@@ -18,7 +18,7 @@ export class SoleUse {
     this.#changed = changed;
   }
 
-  /** Resolves when this program has the store for the first time; never, if it is closed before. */
+  /** Resolves when this program first holds the lock. Never resolves if it is closed before. */
   start(): Promise<void> {
     return new Promise((resolve) => {
       this.#alone = resolve;
@@ -26,7 +26,7 @@ export class SoleUse {
     });
   }
 
-  /** Lets the next program in. Never rejects. */
+  /** Releases the lock. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort();
     clearTimeout(this.#timer);
@@ -54,7 +54,7 @@ export class SoleUse {
   }
 
   async #beat(): Promise<void> {
-    // A disk that fails for a moment says nothing about other programs.
+    // A transient disk error does not mean that another program has the lock.
     this.#found(await this.#lock.beat().catch(() => null));
   }
 

@@ -1,6 +1,6 @@
 /**
- * The stop order that stands, as the file `STOP` in the store. Invariant: only a missing file means that no stop stands; one
- * that cannot be read, or is not what was written, is reported as damaged.
+ * Stores the stop order in force as the file `STOP`. Invariant: only a missing file means that there is no stop; an unreadable or altered
+ * file is reported as damaged.
  */
 
 import { readFileSync } from 'node:fs';

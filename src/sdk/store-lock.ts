@@ -1,12 +1,12 @@
 /**
- * One program at a time uses a store: the file `LOCK` says which. Node offers no lock that the system gives back when a process dies,
- * and a plain file would need a person after every crash. So its holder writes a new number into it every few seconds:
+ * The file `LOCK` ensures that one program at a time uses a store. Node offers no lock that is released when a process dies, and a plain
+ * lock file would need manual removal after every crash. So the holder writes a heartbeat counter into it every few seconds:
  *
- * - A holder on the same machine and in the same PID namespace is looked up: if its process is gone, the lock is free at once.
- * - Any other one, in another container or on another machine that shares the directory, is watched: whoever stops counting is gone.
+ * - A holder on the same machine and in the same PID namespace is looked up. If its process is gone, the lock is free at once.
+ * - A holder in another container or on another machine counts as gone when its counter stops.
  *
- * A holder that was only frozen finds another name in the file when it goes on, and then has to stop. Clocks are not compared, so that
- * a file server with another time does no harm.
+ * A holder that was only frozen finds another name in the file when it resumes, and must stop. Clocks are not compared, so a file server
+ * with a different time does no harm.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -19,23 +19,23 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isMissing } from './durable-file.js';
 
 export interface LockTiming {
-  /** Interval at which the holder shows that it lives. Unit: ms. */
+  /** Interval between the holder's heartbeats. Unit: ms. */
   readonly beatMs: number;
-  /** Who has not done so for this long is gone. Unit: ms. */
+  /** A holder without a heartbeat for this long counts as gone. Unit: ms. */
   readonly silentMs: number;
 }
 
 const TIMING: LockTiming = { beatMs: 2_000, silentMs: 6_000 };
 
-/** Where a process id means something: the PID namespace of one boot of one machine. */
+/** The scope in which a process id is valid: one PID namespace in one boot of one machine. */
 interface Place {
   readonly name: string;
-  /** When the process began, so that its number can be told from that of a later process; null if there is none. */
+  /** The start time of a process, which distinguishes it from a later one with the same id; null if there is no such process. */
   readonly began: (pid: number) => string | null;
 }
 
 interface Holder {
-  /** Random, of one lock. */
+  /** Random id of this lock instance. */
   readonly id: string;
   readonly pid: number;
   readonly began: string;
@@ -50,11 +50,11 @@ interface Seen {
 }
 
 /**
- * Of so many beats, one looks whether the file is still that of this program, and so do the first one and any that is late: nobody takes
- * it from a holder that counts.
+ * Ownership of the file is checked every this many heartbeats, and at the first and any late one. That is enough, because the lock is never
+ * taken from a holder with a regular heartbeat.
  */
 const BEATS_PER_LOOK = 5;
-/** Every text is as long as the first, so that the file can be rewritten on a full disk. */
+/** The counter has a fixed width, so that the file can be rewritten on a full disk. */
 const BEAT_DIGITS = 12;
 
 export class StoreLock {
@@ -63,10 +63,10 @@ export class StoreLock {
   readonly #self: Holder;
   #handle: FileHandle | null = null;
   #beats = 0;
-  /** Of the last beat. By the wall clock, which goes on while this machine is suspended. Unit: ms. */
+  /** Time of the last heartbeat by the wall clock, which runs on during a suspend. Unit: ms. */
   #beatAt = 0;
 
-  /** @param place tests pretend to be elsewhere */
+  /** @param place lets tests simulate another PID namespace */
   constructor(store: string, timing = TIMING, place: Place = (ownPlace ??= placeOfProcess())) {
     this.file = join(store, 'LOCK');
     this.#timing = timing;
@@ -87,15 +87,15 @@ export class StoreLock {
   }
 
   /**
-   * One attempt, which may have to watch another program for a while.
-   * @param signal ends the watching; the lock then counts as taken
-   * @returns null if this program holds it now, or else who does, for people
-   * @throws Error of the system
+   * Tries once to acquire the lock, which may involve waiting for another holder's heartbeat.
+   * @param signal aborts that wait; the lock then counts as held by the other program
+   * @returns null if this program now holds the lock, otherwise a description of the holder
+   * @throws the system's error
    */
   async take(signal?: AbortSignal): Promise<string | null> {
     if (await this.#create()) return null;
     const seen = await this.#read();
-    // Released at this moment.
+    // The lock has just been released.
     if (seen === null) return this.take(signal);
     if (!(await this.#isGone(seen, signal))) return nameOf(seen.holder);
     return this.#takeOver(seen, signal);
@@ -114,10 +114,10 @@ export class StoreLock {
 
   async #lookAndBeat(): Promise<string | null> {
     const seen = await this.#read();
-    // Somebody tidied up.
+    // The lock file was deleted.
     if (seen === null) return (await this.#create()) ? null : this.#lookAndBeat();
     if (seen.holder?.id !== this.#self.id) return nameOf(seen.holder);
-    // Into the file that it made, not into one that another program may have put in its place since.
+    // Heartbeats go through the open handle, so that they never overwrite a file that another program has put in its place.
     if (seen.text !== this.#text()) await this.#use(await open(this.file, 'r+'));
     await this.#count();
     return null;
@@ -135,7 +135,7 @@ export class StoreLock {
       const seen = await this.#read();
       if (seen?.holder?.id === this.#self.id) await unlink(this.file);
     } catch {
-      // The next program finds that this process is gone.
+      // The lock file stays, and the next program will find that this process is gone.
     }
     await this.#use(null);
   }
@@ -153,7 +153,7 @@ export class StoreLock {
     return true;
   }
 
-  /** Moves the file away, which only one program can do, and competes for the free name like everybody. */
+  /** Renames the stale file, which only one program can do, and then competes for the lock as usual. */
   async #takeOver(stale: Seen, signal?: AbortSignal): Promise<string | null> {
     const aside = `${this.file}.${this.#self.id}`;
     try {
@@ -162,7 +162,7 @@ export class StoreLock {
       if (isMissing(error)) return this.take(signal);
       throw error;
     }
-    // Somebody was quicker, and has the store already: whoever took the free name meanwhile notices at its next beat.
+    // If another program took over first, restore its file. A third that created the file meanwhile notices at its next heartbeat.
     if ((await readFile(aside, 'utf8')) !== stale.text) await rename(aside, this.file);
     else await unlink(aside);
     return this.take(signal);
@@ -216,10 +216,10 @@ function holderIn(text: string): Holder | null {
 const nameOf = (holder: Holder | null): string =>
   holder === null ? 'another program' : `process ${holder.pid} on ${holder.host}`;
 
-/** The same for all clients of a program. */
+/** Cached, since it is the same for all clients of a program. */
 let ownPlace: Place | undefined;
 
-/** Elsewhere than on Linux a process cannot be told from a later one with its number: there every holder is watched. */
+/** Outside Linux a reused process id cannot be detected, so every holder is judged by its heartbeat. */
 function placeOfProcess(): Place {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
@@ -236,7 +236,7 @@ function placeOfProcess(): Place {
 function beginningOf(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name in parentheses may hold anything. Field 22 is the start, in ticks since the machine booted.
+    // The name in parentheses may contain any character. Field 22 is the start time, in ticks since boot.
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? null;
   } catch {
     return null;

@@ -1,6 +1,6 @@
 /**
- * The ticks of all clients of a program, from one timer: a timer for each of hundreds of clients would cost more than what they do when
- * it fires.
+ * One timer drives the ticks of all clients in a program. With hundreds of clients, separate timers would cost more than the work they
+ * trigger.
  */
 
 import type { LocalClocks } from './core/interlock.js';
@@ -13,10 +13,7 @@ type Task = (clocks: LocalClocks) => void;
 const tasks = new Set<Task>();
 let timer: NodeJS.Timeout | undefined;
 
-/**
- * Runs the task every `TICK_MS`.
- * @returns the end
- */
+/** Runs the task every `TICK_MS`. @returns a function that stops it */
 export function everyTick(task: Task): () => void {
   tasks.add(task);
   timer ??= setInterval(() => setImmediate(runAll), TICK_MS);
@@ -29,8 +26,8 @@ export function everyTick(task: Task): () => void {
 }
 
 /**
- * After the event loop has looked at its sockets: when this process had to wait for the processor, the answer of a node may lie there,
- * and the node must not be taken for a silent one.
+ * Runs after the event loop has polled its sockets. If this process was delayed, a node's response may be waiting there, and the node must
+ * not count as silent.
  */
 function runAll(): void {
   const clocks = readLocalClocks();

@@ -22,7 +22,7 @@ export interface TlsOptions {
   readonly cert: string;
   /** PEM (PKCS#8): the private key of that certificate. */
   readonly key: string;
-  /** Of the key, if it is encrypted. */
+  /** Passphrase of the key, if it is encrypted. */
   readonly passphrase?: string;
 }
 
@@ -30,7 +30,7 @@ export interface Credential {
   readonly context: SecureContext;
   /** The TSA's own identity URI. */
   readonly identity: string;
-  /** Whole days until the TSA's certificate ends; negative afterwards. */
+  /** Whole days until the TSA's certificate expires; negative afterwards. */
   readonly daysLeft: () => number;
   /** ECDSA gives a DER Ecdsa-Sig-Value. */
   readonly sign: (message: Uint8Array) => Uint8Array;
@@ -70,7 +70,7 @@ function open(
   const privateKey = privateKeyIn(key, passphrase);
   const spki = spkiOf(privateKey);
   const found = certificatesIn(cert);
-  // Authorities send the chain in any order. With another key, the first certificate says whose it is.
+  // CAs send the chain in any order. If no certificate matches the key, the first one is used for the error message.
   const chain = ownChain(found, spki) ?? found;
   const { uri, identity, certificate } = peerOf(chain[0] as Uint8Array, 'client');
   if (identity.clusterId !== cluster || identity.role !== 'client') {
@@ -89,7 +89,7 @@ function open(
     ...tlsContextProfile,
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
     cert: chain.map(pemOf).join(''),
-    // As it was given, if it is not encrypted: OpenSSL would have to encode the key first.
+    // An unencrypted key is passed as given, which saves encoding it again.
     key: passphrase === undefined ? key : privateKey.export({ type: 'pkcs8', format: 'pem' }),
     ca: roots.map(pemOf),
   });
@@ -114,7 +114,7 @@ function privateKeyIn(key: string, passphrase: string | undefined): KeyObject {
 
 /**
  * Channel credentials for one named node: any other server at its address is refused.
- * @param judged called in each handshake: null for the node, otherwise why the server is not the node
+ * @param onHandshake called in each handshake, with null for the expected node, otherwise with the reason for refusal
  */
 export function credentialsFor(
   { context }: Credential,

@@ -1,15 +1,15 @@
 /**
- * One node's data directory: everything it must not forget, in one place that says whose it is.
+ * Creates and opens a node's data directory, which holds all its persistent state and names its owner.
  *
- *   VERSION identity genesis      what it is (./directory-files.ts)
- *   lock/                         an empty database: Node locks no files, and every engine does
- *   raft/ guard                   the Raft log, and the independent memory of what it promised
- *   ledger/ witness               the audit log with its state (two databases), and what this node has cosigned
- *   spool/ keys/ clock            for the rooms that own them
+ *    VERSION identity genesis      format and owner (./directory-files.ts)
+ *    lock/                         an empty database, used as a lock: Node.js cannot lock files, but every engine does
+ *    raft/ guard                   the Raft log, and an independent copy of its term, vote and last index
+ *    ledger/ witness               the audit log with its state (two databases), and what this node has cosigned
+ *    spool/ keys/ clock            managed by other modules
  *
- * A directory is born only with the cluster's genesis, and complete once VERSION names a format: a crash before that
- * leaves "creating", and the next start begins anew. From then on nothing is recreated silently: what is missing is damage.
- * The process that creates it holds the lock, which is never removed: of two simultaneous first starts, one is refused.
+ * Creating a directory needs the cluster's genesis, and is complete once VERSION names a format. A crash before that leaves "creating", and
+ * the next start begins again. Afterwards nothing is recreated silently: anything missing is damage. The creating process holds the lock,
+ * which is never removed, so of two simultaneous first starts one is refused.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -60,7 +60,7 @@ export interface OpenDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
   readonly nodeId: string;
-  /** From `chooseEngine`. Where an existing directory names another one, its ledger moves to this (./ledger/directory.ts). */
+  /** The result of `chooseEngine`. If an existing directory names another engine, its ledger moves to this one (./ledger/directory.ts). */
   readonly engine: DiskEngine;
   /** The signed genesis, already verified by the caller. Needed to create; compared when the directory exists. */
   readonly genesisBytes?: Uint8Array | undefined;
@@ -68,20 +68,20 @@ export interface OpenDirectoryOptions {
 
 export interface DataDirectory {
   readonly log: OpenRaftLog;
-  /** Not null: the log is damaged, and the node must not take part before it was repaired. */
+  /** Set if the log is damaged. The node must not take part in consensus until the log is repaired. */
   readonly suspect: SuspectLog | null;
   readonly ledger: OpenLedger;
   readonly witness: OpenWitness;
-  /** What the disk could not read so far of log, guard and witness. A copy stood in for it, or it was not needed. */
+  /** Read errors so far in the log, guard file and witness file. In each case a copy was used instead, or the data was not needed. */
   readonly unreadable: readonly string[];
-  /** The directory `ledger` was gone and begins anew, empty: the node replays its whole log and should say so. */
+  /** True if `ledger` was missing and has been recreated empty. The node then replays its whole log, and should report that. */
   readonly ledgerRebuilt: boolean;
   readonly directory: DirectoryLayout;
   readonly identity: DirectoryIdentity;
   readonly genesis: Uint8Array;
   /**
-   * Waits for pending work, brings the guard up to date, gives the lock back. After a failed write it may never resolve:
-   * end the process with `endProcess` instead.
+   * Waits for pending work, updates the guard file and releases the lock. After a failed write it may never resolve: end the process with
+   * `endProcess` instead.
    */
   close(): Promise<void>;
 }
@@ -109,9 +109,8 @@ export async function openDataDirectory(options: OpenDirectoryOptions): Promise<
 }
 
 /**
- * Opens a directory, best a copy, for verification only: nothing in it changes, and every write is refused. Works for any
- * cluster and node; what they are stands in `identity`.
- * @param copy where LevelDB's private copy is made: `beside` only in a node's own directory, never in evidence
+ * Opens a directory, preferably a copy, read-only for verification. It may belong to any cluster and node; `identity` says which.
+ * @param copy where LevelDB's private copy is made: use `beside` only in a node's own directory, never in evidence
  */
 export async function openForInspection(
   path: string,
@@ -197,7 +196,7 @@ async function create(
 async function refuseForeignContent(layout: DirectoryLayout): Promise<void> {
   const found = await readdir(layout.path);
   const foreign = found.filter((name) => !MAY_BE_THERE.has(name) && name !== 'VERSION.new');
-  // With a VERSION another process has begun to create it: the lock will tell.
+  // If VERSION exists, another process has begun to create the directory, and the lock decides.
   if (foreign.length === 0 || found.includes('VERSION')) return;
   throw new StoreError(
     'DIRECTORY_NOT_EMPTY',
@@ -237,10 +236,10 @@ async function createParts(
 
 // ----------------------------------------------------------------------------------------------------------- opening
 
-/** Opened things, closed in reverse order: the lock last. */
+/** Closes one resource. Resources are closed in reverse order of opening, so the lock is last. */
 type Closer = () => Promise<void>;
 
-/** To run a node on it with this engine, or to look at it. */
+/** Either to run a node with this engine, or to inspect the directory read-only. */
 type Purpose = { readonly engine: DiskEngine } | { readonly copy: PrivateCopy };
 
 async function openParts(
@@ -268,7 +267,7 @@ async function openParts(
     };
     // Both engines lock the same file in the same way, and open each other's empty databases.
     if (!readOnly) await locking(layout, openAt(await engineAt(identity.engine, layout.lock), true));
-    // Before the log: beside a running node the log is then the newer one, and has all that the guard speaks of.
+    // The guard is opened before the log, so that beside a running node the log is newer and holds everything that the guard refers to.
     const guard = await openGuard(layout.guard, identity.incarnation, slotFile);
     closers.push(() => (readOnly ? guard.abandon() : guard.close()));
     const raft = await openAt(journalEngine(layout.raft));
@@ -286,7 +285,7 @@ async function openParts(
     };
     const openLedger = async (): Promise<OpenLedger> => {
       const [treeLocation, indexLocation] = ledgerDatabases(layout.ledger);
-      // The index first: beside a running node the tree is then the newer one, and has all that the image speaks of.
+      // The index is opened first, so that beside a running node the tree is newer and holds everything that the image refers to.
       const index = await openOwned(indexLocation);
       const tree = await openOwned(treeLocation);
       return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout));
@@ -321,7 +320,7 @@ async function openParts(
   }
 }
 
-/** Every database names the incarnation, so that one that was exchanged, or has lost its beginning, is noticed. */
+/** Every database stores the incarnation, so that a swapped database, or one that has lost its first record, is detected. */
 async function checkOwner(
   store: KeyValueStore,
   location: string,

@@ -1,8 +1,8 @@
 /**
- * The small files that say what a data directory is: `VERSION`, `identity`, `genesis`. Text where an operator may want to
- * look; every one of them checked against changes.
+ * The small files that identify a data directory: `VERSION`, `identity` and `genesis`. Those that an operator may want to read are text,
+ * and all are checked for changes.
  *
- * `identity` is lines of "name value", the last of which is the SHA-256 of the lines before it.
+ * `identity` consists of "name value" lines, the last of which is the SHA-256 of the lines before it.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -19,14 +19,14 @@ import { codeOf, messageOf, REPLACE, StorageFailedError, StoreError } from './er
  */
 const FIRST_VERSION = '3\n';
 const NEWEST_VERSION = '4\n';
-/** Stands in VERSION while a directory is being created: what is there then has promised nothing to anybody. */
+/** The content of VERSION while a directory is being created. Nothing in it has been acknowledged yet, so it can be discarded. */
 const CREATING = 'creating\n';
 const RESTORE = `Restore it from a copy of this very directory; if there is none, ${REPLACE}`;
 
 export interface DirectoryIdentity {
   readonly clusterId: string;
   readonly nodeId: string;
-  /** 16 random bytes, drawn when the directory was created: the same node on an emptied disk is another incarnation. */
+  /** 16 random bytes, generated when the directory is created. The same node on an emptied disk is a different incarnation. */
   readonly incarnation: Uint8Array;
   readonly engine: DiskEngine;
   readonly genesisSha256: Uint8Array;
@@ -75,7 +75,7 @@ export const ledgerDatabases = (ledger: string): readonly [tree: string, index: 
 
 export type DirectoryState = 'absent' | 'creating' | 'complete';
 
-/** @throws StoreError when the version is newer than this program's, or is no version */
+/** @throws StoreError if the version is unsupported or unreadable */
 export async function readVersion(layout: DirectoryLayout): Promise<DirectoryState> {
   const bytes = await readIfPresent(layout.version);
   if (bytes === null) return 'absent';
@@ -103,7 +103,7 @@ export function writeVersion(layout: DirectoryLayout, state: 'creating' | 'compl
   return writeFileAtomically(layout.version, Buffer.from(state === 'creating' ? CREATING : FIRST_VERSION));
 }
 
-/** Durable once it resolves. From then on older programs refuse the directory, and say why. */
+/** Durably raises the format version. From then on older programs refuse the directory with a clear error. */
 export async function raiseVersion(layout: DirectoryLayout): Promise<void> {
   try {
     await writeFileAtomically(layout.version, Buffer.from(NEWEST_VERSION));
@@ -112,7 +112,7 @@ export async function raiseVersion(layout: DirectoryLayout): Promise<void> {
   }
 }
 
-/** Printable and without spaces, so that a line of `identity` has one reading. */
+/** Printable and without spaces, so that the lines of `identity` are unambiguous. */
 const WORD = /^[\x21-\x7e]{1,253}$/;
 
 export function encodeIdentity(identity: DirectoryIdentity): Uint8Array {

@@ -1,4 +1,4 @@
-/** Who may work on a data directory: its owner's account, and one process at a time. */
+/** Restricts a data directory to its owner's account, and to one process at a time. */
 
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export async function requireOwn({ path, identity }: DirectoryLayout): Promise<v
   }
 }
 
-/** Names the directory if its lock cannot be opened. */
+/** Turns a failure to open the lock into an error that names the directory. */
 export async function locking<T>(layout: DirectoryLayout, opening: Promise<T>): Promise<T> {
   try {
     return await opening;
@@ -47,8 +47,9 @@ export async function locking<T>(layout: DirectoryLayout, opening: Promise<T>): 
 }
 
 /**
- * Holds the lock of an empty database, which the system gives back however the process ends.
- * @param busy what it means if another process has it @throws StoreError DIRECTORY_LOCKED
+ * Runs `work` while holding the lock of an empty database, which the system releases however the process ends.
+ * @param busy the error message if another process holds the lock
+ * @throws StoreError DIRECTORY_LOCKED
  */
 export async function whileLocked<T>(location: string, busy: string, work: () => Promise<T>): Promise<T> {
   await makeDirectory(location);
@@ -69,7 +70,7 @@ async function lockAt(location: string): Promise<KeyValueStore> {
     return await open();
   } catch (error) {
     if (codeOf(error) !== 'STORAGE_OPEN_FAILED') throw error;
-    // A full disk, or a copy made meanwhile, has left half of a database. It holds nothing.
+    // A full disk or a concurrent copy has left a partial database. It holds no data, so it is recreated.
     for (const name of await readdir(location)) if (name !== 'LOCK') await rm(join(location, name));
     return open();
   }

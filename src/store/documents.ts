@@ -1,10 +1,10 @@
 /**
- * The documents of a node: ordinary files in the directory `documents`, which any program can open. A file is named by what the log says
- * of it, SHA-256(salt ‖ contents), and by its salt; one that is not whole yet ends in `.part`.
+ * Stores a node's documents as ordinary files in the directory `documents`. A file is named by the hash that the log records, SHA-256(salt
+ * ‖ contents), and by its salt. An incomplete file ends in `.part`.
  *
- *   documents/<hash>.<salt>        documents/<hash>.<salt>.part
+ *    documents/<hash>.<salt>        documents/<hash>.<salt>.part
  *
- * What is whole was verified before it got its name. A file that was damaged since counts as missing, and is fetched again.
+ * A file is verified before it gets its final name. One that is damaged later counts as missing, and is fetched again.
  */
 
 import { createHash } from 'node:crypto';
@@ -17,13 +17,13 @@ import { codeOf, StoreError } from './errors.js';
 
 /** The largest document, in bytes. */
 export const MAX_DOCUMENT = 20_000_000;
-/** What documents leave free on the volume: a node that cannot write its log ends. Bytes. */
+/** Bytes that documents leave free on the volume, because a node exits if it cannot write its log. */
 const RESERVE = 512 * 1024 * 1024;
-/** Documents that no record names yet, together: anybody who may send one could fill the disks of all nodes. Bytes. */
+/** Limit in bytes for all documents that no record names yet. Without it, anybody who may upload could fill the disks of all nodes. */
 const MAX_UNNAMED = 2_000_000_000;
-/** Documents that no record names, and parts that nobody goes on with, are kept as long as an order may wait, and some days. */
+/** Documents that no record names, and abandoned partial files, are kept for as long as an order may be pending, plus some days. */
 const UNNAMED_FOR_MS = 14 * 86_400_000;
-/** Read or hashed at a time: everything else on this thread waits as long. Bytes. */
+/** Bytes read or hashed at a time. Each step blocks the thread. */
 const STEP = 1 << 20;
 
 const NAME = /^([0-9a-f]{64})\.([0-9a-f]{32})(\.part)?$/;
@@ -31,7 +31,7 @@ const NAME = /^([0-9a-f]{64})\.([0-9a-f]{32})(\.part)?$/;
 /** A part of a document, beginning at byte `at`. */
 export interface DocumentPiece {
   readonly salt: Uint8Array;
-  /** Of the whole document, bytes. */
+  /** The size of the whole document, in bytes. */
   readonly size: number;
   readonly at: number;
   readonly bytes: Uint8Array;
@@ -41,13 +41,13 @@ type Done<T> = (error: Error | null, value?: T) => void;
 
 export class DocumentFiles {
   readonly #directory: string;
-  /** Hash → salt, both hexadecimal, of the documents that are whole. */
+  /** Hash → salt, both hexadecimal, of the complete documents. */
   readonly #salts = new Map<string, string>();
-  /** Hashes of which there may be parts. Every start erases again all that was ever erased, and must not list the directory for each. */
+  /** Hashes that may have partial files. Every start repeats all past erasures, and must not list the directory for each. */
   readonly #begun = new Set<string>();
-  /** By a record, as far as this is known. */
+  /** Whether a record names the document, as far as is known. */
   #isNamed: (hash: string) => boolean = () => true;
-  /** One operation at a time, in the order in which they were asked for. */
+  /** The tail of the queue that runs operations one at a time, in request order. */
   #last: Promise<unknown> = Promise.resolve();
 
   private constructor(directory: string) {
@@ -82,7 +82,10 @@ export class DocumentFiles {
     }, done);
   }
 
-  /** Goes on with a document. @param done told how many bytes are there: the next piece begins there, and there are no more when it is whole */
+  /**
+   * Appends a piece to a document.
+   * @param done receives the number of bytes stored: the offset of the next piece, or the full size once the document is complete
+   */
   add(hash: Uint8Array, piece: DocumentPiece, done: Done<number>): void {
     this.#queue(() => (this.has(hash) ? Promise.resolve(piece.size) : this.#add(hash, piece)), done);
   }
@@ -98,7 +101,9 @@ export class DocumentFiles {
     }, done);
   }
 
-  /** At most `length` bytes from `at` on; null if the document is not here. They are not verified: whoever has all of them does it. */
+  /**
+   * Reads at most `length` bytes from `at` on; null if the document is missing. The receiver verifies the document once it has all pieces.
+   */
   read(hash: Uint8Array, at: number, length: number, done: Done<DocumentPiece | null>): void {
     this.#queue(async () => {
       const salt = this.#salts.get(hexOf(hash));
@@ -118,12 +123,12 @@ export class DocumentFiles {
     }, done);
   }
 
-  /** Whoever put it there, and what there is of its parts. */
+  /** Removes a document and its partial files, whoever stored it. */
   erase(hash: Uint8Array, done: Done<void>): void {
     this.#queue(() => this.#remove(hash), done);
   }
 
-  /** Removes what nobody named for a while. @param isNamed by a record */
+  /** Removes old partial files, and old documents that no record names. @param isNamed whether a record names this hash */
   tidy(isNamed: (hash: string) => boolean, done: Done<void>): void {
     this.#isNamed = isNamed;
     this.#queue(async () => {
@@ -158,7 +163,7 @@ export class DocumentFiles {
     try {
       await append(path, bytes);
     } catch (error) {
-      // What is left of the room belongs to the log.
+      // The remaining space is needed for the log.
       await unlink(path).catch(ignoreAbsent);
       throw error;
     }
@@ -195,7 +200,7 @@ export class DocumentFiles {
     );
   }
 
-  /** Bytes of all that no record names. */
+  /** The total size in bytes of the files that no record names. */
   async #unnamed(): Promise<number> {
     let bytes = 0;
     for (const name of await readdir(this.#directory)) {
@@ -240,7 +245,7 @@ function ignoreAbsent(error: unknown): undefined {
   return undefined;
 }
 
-/** Durable when it resolves, so that a crash leaves the beginning of the document and nothing else. */
+/** Appends durably, so that a crash leaves only a prefix of the document. */
 async function append(path: string, bytes: Uint8Array): Promise<void> {
   const file = await open(path, 'a', 0o600);
   try {

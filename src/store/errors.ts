@@ -1,6 +1,6 @@
 /**
- * Every way in which the disk can disappoint, as one closed list. The code stands in front of the message, so that a
- * log line alone says it, and the last sentence tells the operator what to do.
+ * The closed list of storage errors. Each message begins with its code, so that a log line alone identifies it, and ends with what the
+ * operator should do.
  */
 
 export type StoreErrorCode =
@@ -10,7 +10,7 @@ export type StoreErrorCode =
   | 'STORAGE_CLOSED'
   | 'STORAGE_READ_ONLY'
   | 'STORAGE_LOCKED'
-  /** Read beside a running node, which gave up a part of its log meanwhile. */
+  /** A running node removed files while another process was reading them. */
   | 'STORAGE_MOVED_ON'
   | 'STORAGE_OPEN_FAILED'
   | 'ENGINE_UNAVAILABLE'
@@ -38,20 +38,20 @@ export type StoreErrorCode =
   | 'DIRECTORY_OF_ANOTHER_NODE'
   | 'DIRECTORY_LOCKED'
   | 'DIRECTORY_AWAITS_RECOVERY'
-  /** Not taken: it did not arrive as it was sent. */
+  /** The document was refused, because it did not arrive intact. */
   | 'DOCUMENT_DAMAGED'
   | 'DOCUMENTS_NO_ROOM'
   | 'BACKUP_NOT_FOUND'
   | 'BACKUP_DAMAGED'
   | 'BACKUP_NEWER_VERSION'
-  /** The directory that is named for a backup is not one that it may be written to. */
+  /** The target directory is not suitable for this backup. */
   | 'BACKUP_PLACE_UNFIT'
   | 'BACKUP_NOT_WRITTEN'
   | 'BACKUP_NO_ROOM'
   | 'GENESIS_REQUIRED'
   | 'GENESIS_MISMATCH';
 
-/** Base of all errors of this room. `remedy` is one sentence for the operator. */
+/** The base of all errors of this module. `remedy` is one sentence for the operator. */
 export class StoreError extends Error {
   readonly code: StoreErrorCode;
   /** What was found, without code and remedy. */
@@ -67,18 +67,18 @@ export class StoreError extends Error {
   }
 }
 
-/** The others refuse an emptied directory under an old name, so that nothing else is left. */
+/** The only remaining remedy, because the other nodes refuse an emptied directory under an old name. */
 export const REPLACE = 'replace the node by one with a new name (taactl node replace)';
 const REPLACE_FORGETFUL = `This node may have forgotten what it promised: keep a copy, and ${REPLACE}`;
 
-/** A write failed. Final for this handle: nothing is acknowledged after it, every later call fails with it again. */
+/** A write failed. The handle acknowledges nothing after that, and every later call fails with the same error. */
 export class StorageFailedError extends StoreError {
   constructor(what: string, cause: unknown) {
     super('STORAGE_FAILED', `${what}: ${messageOf(cause)}`, remedyForWrite(cause), cause);
   }
 }
 
-/** The database answered a call after close, or while it was closing. */
+/** The database was called after close, or while it was closing. */
 export class StorageClosedError extends StoreError {
   constructor(what: string) {
     super(
@@ -91,7 +91,7 @@ export class StorageClosedError extends StoreError {
 
 type LogDamageCode = 'LOG_RECORD_DAMAGED' | 'LOG_HOLE' | 'LOG_TAIL_LOST' | 'LOG_VOTE_LOST' | 'GUARD_DAMAGED';
 
-/** The log, or what guards it, is not what was written. The node must neither vote nor serve on it. */
+/** The Raft log or its guard file is damaged. The node must neither vote nor serve. */
 export class LogDamagedError extends StoreError {
   declare readonly code: LogDamageCode;
 
@@ -100,11 +100,11 @@ export class LogDamagedError extends StoreError {
   }
 }
 
-/** @param unreadable what the disk could not read, which may be why; null: nothing */
+/** @param unreadable a disk read failure that may be the cause; null if there was none */
 export const damageOf = (error: LogDamagedError, unreadable: string | null): LogDamagedError =>
   unreadable === null ? error : new LogDamagedError(error.code, `${error.what}; ${unreadable}`, error.cause);
 
-/** Met by a node that runs and has to end, or while no node runs: the next start judges, and does no harm. */
+/** For damage found at run time or by an inspection. The remedy is to start the node, which safely examines the whole log. */
 export const judgedByNextStart = ({ code, what, cause }: LogDamagedError): LogDamagedError =>
   new LogDamagedError(
     code,
@@ -135,15 +135,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** For doors that promise an Error. */
+/** For interfaces that must report an Error. */
 export function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
 
-/** The volume is full: a condition that passes, not damage. */
+/** Whether the volume is full, which is a temporary condition and not damage. */
 export function isDiskFull(cause: unknown): boolean {
   if (/No space left|ENOSPC|EDQUOT|quota/i.test(`${messageOf(cause)} ${codeOf(cause)}`)) return true;
-  // Engines wrap what the system said.
+  // Engines wrap the system's error.
   return cause instanceof Error && cause.cause !== undefined && isDiskFull(cause.cause);
 }
 

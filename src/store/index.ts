@@ -1,4 +1,4 @@
-/** The public face of this room: what src/node and the commands may use. Nobody else knows of RocksDB or LevelDB. */
+/** The public interface of the store module, for src/node and the commands. No other module knows about RocksDB or LevelDB. */
 
 export {
   openDataDirectory,

@@ -49,7 +49,7 @@ export interface Inspection {
   /** The process that has the directory open, if the system tells: what it writes meanwhile is not seen. */
   readonly usedBy: number | null;
   readonly hardState: HardState | null;
-  /** What the log has given up; null when it cannot be read. */
+  /** How far the log has been trimmed; null if the marker cannot be read. */
   readonly marker: Omit<LogMarker, 'hash'> | null;
   /** Null when the blocks do not make one unbroken log. */
   readonly log: {
@@ -59,17 +59,17 @@ export interface Inspection {
   } | null;
   readonly guard: GuardState | null;
   readonly witness: { readonly size: number; readonly root: Uint8Array } | null;
-  /** Null when a value of it is damaged or missing. */
+  /** Null if a value of the ledger is damaged or missing. */
   readonly ledger: LedgerExtent | null;
-  /** The entries asked for that are there and whole, also where the log as a whole is damaged. */
+  /** The requested entries that exist and are intact, even if the log as a whole is damaged. */
   readonly entries: readonly InspectedEntry[];
-  /** Code, what was found, remedy: a sentence each. */
+  /** Each finding has a code, a description and a remedy. */
   readonly findings: readonly string[];
 }
 
 type IndexRange = { readonly from: number; readonly to: number } | null;
 
-/** How often it starts over because a running node has trimmed its log. */
+/** The most attempts. An inspection starts again if a running node trims its log meanwhile. */
 const ATTEMPTS = 5;
 
 /** @throws StoreError when there is no data directory, or another process holds it */
@@ -152,7 +152,7 @@ async function inspect(path: string, range: IndexRange): Promise<Inspection> {
   return { identity, usedBy, hardState, marker, log, guard, witness, ledger, entries, findings };
 }
 
-/** Without its guard a node does not start at all. */
+/** Excludes a damaged guard file, with which a node does not start at all. */
 const isOfLog = (error: unknown): error is LogDamagedError =>
   error instanceof LogDamagedError && error.code !== 'GUARD_DAMAGED';
 
@@ -195,7 +195,7 @@ async function entriesOf(
   const found: InspectedEntry[] = [];
   await store.iterate({ gte: blockKey(0), lt: BLOCKS_END }, (_key, value) => {
     const block = decodeBlock(value);
-    if (block === null) return true; // told by the walk
+    if (block === null) return true; // the walk reports this
     if (block.firstIndex > to) return false;
     for (const { index, term, kind, time, payload } of block.entries) {
       if (index < from || index > to) continue;

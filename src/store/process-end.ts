@@ -1,9 +1,9 @@
 /**
- * The end of a process that has databases open, also of one whose disk has failed.
+ * Ends a process that has databases open, even if its disk has failed.
  *
- * A plain process.exit while RocksDB's threads work aborts in a C++ destructor ("pure virtual method called"), and after a
- * failed write its close can wait for ever and hold process.exit up. So: close with a limit, and where that does not come
- * to an end, SIGKILL to ourselves. Nothing can be lost by it: what was acknowledged is durable, the rest was refused.
+ * A plain process.exit while RocksDB's threads are working aborts in a C++ destructor ("pure virtual method called"), and after a failed
+ * write RocksDB's close can block for ever. So the databases are closed with a timeout, after which the process sends itself SIGKILL. That
+ * loses nothing: acknowledged writes are durable, and the rest were refused.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,7 +11,10 @@ import { closeAllStores } from './engines/kv.js';
 
 const CLOSE_LIMIT_MS = 3_000;
 
-/** How a process ends whose engine met damage; any other end (SIGKILL: out of memory) says nothing about what it read. */
+/**
+ * The signals that end a process whose engine has hit damage. Any other end (such as SIGKILL for lack of memory) says nothing about the
+ * data.
+ */
 export const endsOfDamage: readonly (NodeJS.Signals | null)[] = [
   'SIGABRT',
   'SIGSEGV',
@@ -21,8 +24,8 @@ export const endsOfDamage: readonly (NodeJS.Signals | null)[] = [
 ];
 
 /**
- * Ends the process with `code`; by SIGKILL if a database does not close within 3 s. Does not return.
- * @param last a last word that is being written, waited for no longer than that
+ * Ends the process with `code`, or by SIGKILL if a database does not close within 3 s.
+ * @param finalWrite a last message that is being written; the same timeout applies to it
  */
 export function endProcess(code: number, last: Promise<void> = Promise.resolve()): void {
   const written = Promise.race([last.then(() => true), delay(CLOSE_LIMIT_MS, false)]);

@@ -1,8 +1,8 @@
-/** Between callbacks and promises: the node's core and its storage interfaces know callbacks only. */
+/** Converts between callbacks and promises. The node's core and its storage interfaces use only callbacks. */
 
 import { asError } from './errors.js';
 
-/** The answer of a callback interface as a promise. */
+/** Makes a callback-style call and returns its result as a promise. */
 export function asked<T>(call: (done: (error: Error | null, value?: T) => void) => void): Promise<T> {
   return new Promise((resolve, reject) => {
     call((error, value) => {
@@ -13,8 +13,8 @@ export function asked<T>(call: (done: (error: Error | null, value?: T) => void) 
 }
 
 /**
- * A promise's outcome to a callback, exactly once. Outside the promise, so that what the callback throws is an uncaught
- * exception and ends the process, instead of coming back as a second outcome.
+ * Passes a promise's outcome to a callback, exactly once. The callback runs outside the promise chain, so an exception from it is uncaught
+ * and ends the process, instead of causing a second call.
  */
 export function deliver<T>(outcome: Promise<T>, done: (error: Error | null, value?: T) => void): void {
   outcome.then(

@@ -1,6 +1,7 @@
 /**
- * A data directory that begins with contents: it is made in `restoring/` within its place, and moved up when it is whole, VERSION last.
- * Until then no node starts there, and another attempt begins anew. It is another incarnation than any before it, and has promised nothing.
+ * Creates a data directory that starts with restored contents. It is built in the subdirectory `restoring/` and moved up once complete,
+ * VERSION last. Until then no node starts there, and another attempt begins again. The directory is a new incarnation, which has
+ * acknowledged nothing.
  */
 
 import { existsSync } from 'node:fs';
@@ -20,14 +21,20 @@ import { isDiskFull, StoreError } from './errors.js';
 
 const STAGE = 'restoring';
 const PARTS = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];
-/** An empty file: the directory bears the name of a member that it is not. Nobody would count it; the file lets its start say why. */
+/**
+ * An empty marker file: the directory has a member's name but is another incarnation. The other nodes would ignore it; the marker lets the
+ * start explain why.
+ */
 const AWAITS = 'awaits-recovery';
 
 export interface RestoredOptions extends OpenDirectoryOptions {
   readonly awaitsRecovery: boolean;
 }
 
-/** @param fill makes durable what it writes @throws StoreError; then the place is as empty as it was */
+/**
+ * @param fill writes the contents, and must make them durable
+ * @throws StoreError; the target is then left as empty as it was
+ */
 export async function createRestored(
   options: RestoredOptions,
   fill: (directory: DataDirectory) => Promise<void>,
@@ -75,7 +82,7 @@ async function requireEmpty(path: string): Promise<void> {
     throw unusable(path, new Error(`it belongs to user ${uid}; use sudo -u`));
 }
 
-/** The stage last: it says whose the rest is. */
+/** The staging directory is removed last, because it marks the other entries as leftovers of a restore. */
 async function clear(path: string): Promise<void> {
   for (const name of [...PARTS, AWAITS, STAGE]) await rm(join(path, name), { recursive: true, force: true });
 }
@@ -89,7 +96,7 @@ async function build(
   try {
     await fill(directory);
   } catch (error) {
-    // After a failed write it may never close.
+    // After a failed write the directory may never close.
     if (!isDiskFull(error)) await directory.close().catch(() => undefined);
     throw error;
   }

@@ -10,7 +10,7 @@ declare module 'rocksdb' {
   }
 
   export interface RocksDBIterator {
-    /** No key: the end. */
+    /** A call without a key marks the end. */
     next(callback: (error: Error | null | undefined, key?: Buffer, value?: Buffer) => void): void;
     end(callback: Callback): void;
   }

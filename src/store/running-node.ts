@@ -1,9 +1,9 @@
 /**
- * The data directory of a node, read by another process whether the node runs or not. The node is asked nothing and waits for nothing.
+ * Reads a node's data directory from another process, whether or not the node is running. The node is not contacted and never blocked.
  *
- *   backup/lock/      one reader at a time
- *   backup/ledger/    its private copy of the ledger, mostly links. What a killed reader left goes with the next
- *   backup/made-…     backups that wait to be put on record (src/host/backup/records.ts)
+ *    backup/lock/      admits one reader at a time
+ *    backup/ledger/    the reader's private copy of the ledger, mostly hard links; the next reader removes leftovers
+ *    backup/made-…     backups that are still to be recorded in the log (src/host/backup/records.ts)
  */
 
 import { rm } from 'node:fs/promises';
@@ -63,7 +63,7 @@ export class RunningNode {
     return whileLocked(join(backupWorkIn(path), 'lock'), busy, () => work(node));
   }
 
-  /** The ledger as it is now. @throws StoreError; STORAGE_MOVED_ON passes */
+  /** Runs `work` on a copy of the current ledger. @throws StoreError; STORAGE_MOVED_ON is temporary */
   async withLedger<T>(work: (ledger: OpenLedger) => Promise<T>): Promise<T> {
     const location = join(backupWorkIn(this.directory.path), 'ledger');
     const remove = (): Promise<void> => rm(location, { recursive: true, force: true });
@@ -71,10 +71,10 @@ export class RunningNode {
     const [treeCopy, indexCopy] = ledgerDatabases(location);
     await remove();
     try {
-      // The index first: the tree is then the newer one, and has all that the image speaks of.
+      // The index is copied first, so that the tree is newer and holds everything that the image refers to.
       await copyOfMoment(index, indexCopy);
       await copyOfMoment(tree, treeCopy);
-      // What goes wrong with the work is not to pass for damage of the ledger.
+      // An error from `work` must not be mistaken for damage of the ledger.
       const { done } = await withLedger(
         { location, engine: this.identity.engine, readOnly: false },
         async (ledger) => {
@@ -89,10 +89,10 @@ export class RunningNode {
     }
   }
 
-  /** Those that the consensus log has now, committed or not. @throws StoreError; STORAGE_MOVED_ON passes */
+  /** The entries after `index` that the consensus log has now, committed or not. @throws StoreError; STORAGE_MOVED_ON is temporary */
   async entriesAfter(index: number): Promise<readonly Entry[]> {
     const { directory, identity } = this;
-    // Before the log, which then has all that the guard speaks of.
+    // The guard is read before the log, so that the log holds everything that the guard refers to.
     const guard = await openGuard(directory.guard, identity.incarnation, {
       readOnly: true,
       unreadable: () => undefined,

@@ -9,12 +9,12 @@ import { join } from 'node:path';
 
 export interface Scratch {
   readonly directory: string;
-  /** May be called again. */
+  /** Idempotent. */
   readonly remove: () => void;
 }
 
 interface Open {
-  /** Null until it is made: a signal between making and noting it would leave it behind. */
+  /** Null until the directory exists. The entry is registered first, so that a signal cannot leave the directory behind. */
   directory: string | null;
   readonly ending: () => void;
 }
@@ -23,8 +23,8 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const open = new Set<Open>();
 
 /**
- * @param within the directory in which it is made
- * @param ending what must end first when the process does, because it still writes there
+ * @param within the parent directory
+ * @param ending called when a signal ends the process, to stop anything that still writes there
  */
 export function openScratch(
   prefix: string,
@@ -54,6 +54,6 @@ function drop(scratch: Open): void {
 function endAll(signal: NodeJS.Signals): void {
   for (const { ending } of open) ending();
   for (const scratch of [...open]) drop(scratch);
-  // Nobody listens any more: it ends as it would have.
+  // No listener is left, so the signal now has its default effect.
   process.kill(process.pid, signal);
 }

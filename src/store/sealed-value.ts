@@ -1,9 +1,8 @@
 /**
- * The check around every value that is not a log block: version ‖ payload ‖ CRC-32(key ‖ version ‖ payload). Engines do
- * not verify checksums in iterators, and the key in the sum shows a value that surfaced under another key.
+ * Seals every value that is not a log block with a checksum: version ‖ payload ‖ CRC-32(key ‖ version ‖ payload). Engines do not verify
+ * checksums in iterators. Including the key detects a value that appears under another key.
  *
- * CRC-32 finds what disks do (every single flipped bit, every burst up to 32 bits); what must withstand a forger is
- * proven by the Merkle tree above.
+ * CRC-32 detects disk errors (every single flipped bit, every burst of up to 32 bits). The Merkle tree protects against forgery.
  */
 
 import { crc32 } from 'node:zlib';
@@ -13,7 +12,7 @@ export type SealVersion = 1 | 2;
 
 export interface Unsealed {
   readonly version: SealVersion;
-  /** A view of the value. */
+  /** A view into the value, not a copy. */
   readonly payload: Uint8Array;
 }
 
@@ -35,7 +34,7 @@ export function unsealAny(key: Uint8Array, value: Uint8Array): Unsealed | null {
   return stored === checksum(key, value) ? { version, payload: value.subarray(1, value.length - 4) } : null;
 }
 
-/** The payload of version 1; null also for any other. */
+/** Returns the payload of a version-1 value; null if the value is damaged or has another version. */
 export function unseal(key: Uint8Array, value: Uint8Array): Uint8Array | null {
   const unsealed = unsealAny(key, value);
   return unsealed?.version === 1 ? unsealed.payload : null;

@@ -1,13 +1,13 @@
 /**
- * A small value that is overwritten often and must never fall back to an older one: two slots, written in turn, each in
+ * A file for a small value that is overwritten often and must never revert to an older one. It has two slots, written alternately, each in
  * two copies a page apart.
  *
- *   page 0, 1: slot 0    page 2, 3: slot 1    (4096 bytes a page, one record at its start)
- *   record: magic "TSL1", kind u8, generation u64, incarnation [16], length u16, payload, CRC-32 of all before
+ *    page 0, 1: slot 0    page 2, 3: slot 1    (4096 bytes a page, one record at its start)
+ *    record: magic "TSL1", kind u8, generation u64, incarnation [16], length u16, payload, CRC-32 of all before
  *
- * A record fits a 512-byte sector, so a crash in the middle of a write leaves each copy old or new, never mixed: a copy
- * whose checksum fails is damage, not a torn write. One damaged copy is made good by its twin. When both copies of a
- * slot are damaged the newest value may be gone, and reading refuses: a guard or witness that goes back is worse than none.
+ * A record fits into a 512-byte sector, so a crash during a write leaves each copy old or new, never mixed. A wrong checksum therefore
+ * means damage, not a torn write. One damaged copy is repaired from the other. If both copies of a slot are damaged, the newest value may
+ * be lost, and opening fails: a guard or witness file that reverts is worse than none.
  */
 
 import { open, type FileHandle } from 'node:fs/promises';
@@ -43,7 +43,7 @@ export interface SlotFile {
 
 export interface SlotFileOptions {
   readonly readOnly: boolean;
-  /** The disk could not read one of the copies, and its twin stood in for it. */
+  /** Called when the disk cannot read one copy, so that the other is used. */
   readonly unreadable?: (what: string) => void;
 }
 
@@ -65,8 +65,8 @@ export async function createSlotFile(
 }
 
 /**
- * @throws SlotFileError when the newest value cannot be established, or belongs to another node; StoreError when this account may
- *   not open the file, or the disk does not take it again, which is no damage
+ * @throws SlotFileError if the newest value cannot be established, or belongs to another node
+ * @throws StoreError if this account may not open the file, or rewriting it fails; neither is damage
  */
 export async function openSlotFile(
   path: string,
@@ -94,10 +94,10 @@ export async function openSlotFile(
 
 async function heal(opened: OpenSlotFile, whole: boolean): Promise<void> {
   try {
-    // After a sync that failed, the newest value may stand in the page cache alone.
+    // After a failed sync, the newest value may exist only in the page cache.
     await opened.renew();
     if (whole) return;
-    // It may stand in one copy only. Writing it to both slots makes four of it again.
+    // The value may exist in only one copy. Writing it to both slots restores all four.
     await opened.write(opened.payload);
     await opened.write(opened.payload);
   } catch (error) {
@@ -105,7 +105,10 @@ async function heal(opened: OpenSlotFile, whole: boolean): Promise<void> {
   }
 }
 
-/** After a start that failed nobody holds them while the process ends, and Node takes it for a fault if the collector closes a file. */
+/**
+ * Keeps the handles referenced while a process exits after a failed start: Node treats it as an error if the garbage collector closes a
+ * file.
+ */
 const openFiles = new Set<FileHandle>();
 
 class OpenSlotFile implements SlotFile {
@@ -130,7 +133,7 @@ class OpenSlotFile implements SlotFile {
     return this.#put({ generation: this.#newest.generation + 1, payload: payload.slice() });
   }
 
-  /** Writes the newest value again where it stands. */
+  /** Rewrites the newest value in its own slot. */
   renew(): Promise<void> {
     return this.#put(this.#newest);
   }
@@ -173,7 +176,7 @@ function slotPages(kind: SlotKind, incarnation: Uint8Array, slot: Slot): Buffer 
   return Buffer.concat([record, record]);
 }
 
-/** Page by page: one that the disk cannot read is a damaged copy, and its twin is a page further. */
+/** Reads page by page, so that an unreadable page counts as only one damaged copy. */
 async function readAll(file: FileHandle, unreadable: () => void): Promise<Buffer> {
   const bytes = Buffer.alloc(PAGES * PAGE);
   if ((await file.stat()).size !== bytes.length)
@@ -200,13 +203,13 @@ function newestOf(
   if (!even || !odd)
     throw new SlotFileError('both copies of a slot are damaged: the newest value may be lost');
   const [older, newest] = even.generation < odd.generation ? [even, odd] : [odd, even];
-  // Slots are written in turn; anything else is a file that was put together from two.
+  // Slots are written alternately, so any other pair of generations comes from two different files.
   if (newest.generation !== older.generation + 1) throw new SlotFileError('the generations do not follow');
   const whole = copies.every((copy, page) => copy?.generation === slots[page >> 1]?.generation);
   return { newest, whole };
 }
 
-/** After a crash between the copies the slot holds its next value once: that write was never acknowledged, but it stands. */
+/** After a crash between the two copies, only one has the new value. That write was never acknowledged, but it counts. */
 function newer(a: Slot | null, b: Slot | null): Slot | null {
   if (a === null || b === null) return a ?? b;
   return a.generation >= b.generation ? a : b;

@@ -1,6 +1,6 @@
 /**
- * What this node has cosigned last, outside the database and outside every backup: a restored database must not make it
- * sign another history. `save` completes before the signature is made, so a crash in between costs nothing.
+ * The witness file holds the tree head that this node cosigned last. It lies outside the database and every backup, so that a restored
+ * database cannot make the node sign another history. `save` completes before the signature is made, so a crash in between is harmless.
  *
  * Invariant: the size never decreases, and one size never has two roots.
  */

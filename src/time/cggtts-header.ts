@@ -1,9 +1,8 @@
 /**
- * The head of a CGGTTS file: title, values, its checksum, and the names of the columns.
+ * Parses the header of a CGGTTS file: title, values, checksum and column names.
  *
- * Receivers add up the header in different ways, so a sum that fits none of them is a warning and no reason to refuse the
- * file: what is measured stands in the tracks, and each track has a checksum of its own. Before version 6 of the state machine (rules
- * `definition`) only the sum as defined was accepted.
+ * Receivers compute the header checksum in different ways, so a mismatch is only a warning: the measurements are in the tracks, and each
+ * track has its own checksum. Before version 6 of the state machine (rules `definition`) only the standard checksum was accepted.
  */
 
 import { TimeTransferError, type FileRules } from './transfer-text.js';
@@ -11,7 +10,7 @@ import { TimeTransferError, type FileRules } from './transfer-text.js';
 export const FILE = 'CGGTTS file';
 const TITLE = /^C?GGTTS\s.*DATA FORMAT VERSION\s*=\s*(\S+)\s*$/;
 const COLUMNS = /\bSTTIME\b/;
-/** Lines of a note or a mail that may stand above the title. */
+/** Maximum number of lines, e.g. of a note or e-mail, before the title. */
 const MAX_PREFACE = 20;
 
 /** `01` and `02` differ in their titles only. */
@@ -34,7 +33,7 @@ export interface Header {
   readonly version: CggttsVersion;
   readonly values: ReadonlyMap<string, string>;
   readonly checksum: HeaderChecksum;
-  /** Index of the line after it. */
+  /** Index of the first line after the header. */
   readonly next: number;
 }
 
@@ -47,10 +46,10 @@ export function checksumOf(text: string): number {
   return sum;
 }
 
-/** What is added up. @param label what stands before the sum, as a rule `CKSUM = ` */
+/** Builds the text that the checksum covers. @param label the text before the checksum, usually `CKSUM = ` */
 type Summed = (lines: readonly string[], label: string) => string;
 
-/** Every character up to the sum, without line ends. */
+/** The standard rule: every character before the checksum, without line ends. */
 const asDefined: Summed = (lines, label) => lines.join('') + label;
 
 const inPractice: readonly Summed[] = [
@@ -115,7 +114,7 @@ function judge(
 export interface Columns {
   readonly count: number;
   readonly at: Readonly<Record<'satellite' | 'mjd' | 'start' | 'length' | 'refSys', number>>;
-  /** −1 before version 2E. */
+  /** Index of the FRC column; −1 before version 2E. */
   readonly combination: number;
   readonly next: number;
 }

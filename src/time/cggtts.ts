@@ -1,8 +1,7 @@
 /**
- * CGGTTS files: what a GNSS time receiver measured of each satellite, in tracks of 13 minutes. Versions 01, 02 and 2E are read.
- * A track with a wrong checksum is left out, and its line named: the tracks beside it are as good as ever. But if more
- * tracks are wrong than right, the file was changed on its way. By chance one wrong track in 256 has a checksum that fits, and
- * nothing in such a file is evidence.
+ * Parses CGGTTS files (versions 01, 02 and 2E): a GNSS time receiver's measurements of each satellite, in tracks of 13 minutes. A track
+ * with a wrong checksum is skipped and its line reported. If most tracks are wrong, the file was altered and is refused, because one wrong
+ * track in 256 passes its checksum by chance.
  *
  * A track gives reference clock − system time (REFGPS in versions 01 and 02, REFSYS in 2E): a phase offset, not a time of day.
  *
@@ -25,7 +24,7 @@ import { isMjd, linesOf, TimeTransferError, type FileRules } from './transfer-te
 const MAX_TRACKS = 20_000;
 /** Only whole tracks are used: 780 s. */
 const WHOLE_TRACK = /^0*780$/;
-/** Lines with a wrong checksum that are named. */
+/** Maximum number of lines with a wrong checksum that are reported. */
 const MAX_NAMED_LINES = 16;
 
 export interface CggttsTrack {
@@ -50,7 +49,7 @@ export interface CggttsFile {
   readonly tracks: readonly CggttsTrack[];
   /** Lines that were left out: short tracks, missing values, wrong checksums. */
   readonly skipped: { readonly incomplete: number; readonly wrongChecksum: number };
-  /** The first of the lines with a wrong checksum, counted from 1. */
+  /** Numbers of the first lines with a wrong checksum, counted from 1. */
   readonly wrongLines: readonly number[];
 }
 
@@ -125,7 +124,7 @@ function readTracks(lines: readonly string[], layout: Layout): Tracks {
   let incomplete = 0;
   for (let i = columns.next; i < lines.length; i++) {
     const line = lines[i] ?? '';
-    // The line of units below the names, and what may trail.
+    // Skip blank lines and the line of units below the column names.
     if (line.trim() === '' || (i === columns.next && line.includes('hhmmss'))) continue;
     if (rules === 'practice' && isTitle(line)) {
       throw new TimeTransferError(FILE, i + 1, 'another file begins here; import each file by itself');

@@ -28,7 +28,7 @@ export interface CircularT {
   readonly uA: bigint | null;
   readonly uB: bigint | null;
   readonly u: bigint | null;
-  /** What it says of TAI − UTC: two lines when a leap second is due. */
+  /** TAI − UTC as the circular states it: two entries when a leap second is due. */
   readonly taiMinusUtc: readonly { readonly from: string; readonly seconds: number }[];
 }
 
@@ -43,7 +43,7 @@ interface Heading {
   readonly mjds: readonly number[];
   /** In the order of their columns. */
   readonly uncertainties: readonly UncertaintyName[];
-  /** It says itself that its values are UTC − UTC(k), without the title of the section. */
+  /** The heading itself identifies the values as UTC − UTC(k), so the section title is not needed. */
   readonly isUtcMinusUtcK: boolean;
 }
 
@@ -62,7 +62,7 @@ function headingOf(line: string, rules: FileRules): Heading | null {
   return mjds.length === 0 ? null : { mjds, uncertainties, isUtcMinusUtcK: false };
 }
 
-/** The lines below the dates name the values and their unit, and in some issues the uncertainties. */
+/** Adds to the heading what the lines below the dates state: the kind of values, their unit, and in some issues the uncertainties. */
 function completed(heading: Heading, line: string, number: number): Heading {
   const words = line.trim().split(/\s+/);
   const named = words.filter(isUncertainty);
@@ -92,7 +92,7 @@ interface Row {
   readonly uncertainties: Readonly<Partial<Record<UncertaintyName, bigint>>>;
 }
 
-/** Whether each word can be told: a row without values may end after the dashes for them, no other may. */
+/** Whether each word can be assigned to a column. Only a row whose values are all dashes may omit the uncertainties. */
 function isComplete(words: readonly string[], { mjds, uncertainties }: Heading, rules: FileRules): boolean {
   if (words.length === mjds.length + uncertainties.length) return true;
   return words.length === mjds.length && (rules === 'definition' || words.every((word) => word === '-'));
@@ -127,7 +127,7 @@ function readRow(words: readonly string[], heading: Heading, line: number, rules
   return { values, uncertainties: Object.fromEntries(stated) };
 }
 
-/** An issue covers about a month. */
+/** Maximum number of TAI − UTC statements in an issue, which covers about a month. */
 const MAX_OFFSETS = 16;
 
 type StatedOffset = CircularT['taiMinusUtc'][number];
@@ -143,7 +143,7 @@ function statedOffsets(lines: readonly string[], rules: FileRules): readonly Sta
     ];
   });
   if (rules === 'definition') return stated;
-  // Some issues say it in two sections.
+  // Some issues state the offset in two sections.
   const once = new Map([...stated].reverse().map((offset) => [offset.from, offset]));
   if (once.size > MAX_OFFSETS)
     throw new TimeTransferError(FILE, 0, `it states TAI-UTC from more than ${MAX_OFFSETS} dates`);

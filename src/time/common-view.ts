@@ -13,11 +13,11 @@ const PS_PER_TENTH_NS = 100n;
 
 export interface CommonView {
   /**
-   * Satellite system and code combination of all tracks that were compared, e.g. `G L3P`; `G` before version 2E. Null where the
-   * rules of the time (`definition`) took all signals together.
+   * Satellite system and code combination of the compared tracks, e.g. `G L3P`; `G` before version 2E. Null under the older rules
+   * (`definition`), which combined all signals.
    */
   readonly signal: string | null;
-  /** Tracks that both saw. */
+  /** Number of tracks common to both receivers. */
   readonly count: number;
   readonly satellites: number;
   readonly epochs: number;
@@ -33,7 +33,7 @@ export interface CommonView {
 const keyOf = ({ satellite, mjd, start, combination }: CggttsTrack): string =>
   `${satellite}/${mjd}/${start}/${combination}`;
 
-/** What was seen of one signal. */
+/** Accumulates the differences for one signal. */
 class Differences {
   readonly signal: string | null;
   readonly #satellites = new Set<string>();
@@ -72,22 +72,25 @@ class Differences {
 const signalOf = ({ satellite, combination }: CggttsTrack): string =>
   `${satellite.replace(/\d+$/, '')} ${combination}`.trim();
 
-/** Combinations of two frequencies are called L3: what the ionosphere delays cancels in them. */
+/** Dual-frequency combinations are called L3; the ionospheric delay cancels in them. */
 const isIonosphereFree = ({ signal }: Differences): boolean => signal?.includes(' L3') ?? false;
 
-/** The better signal first: free of the ionosphere, then seen more often, then by name. */
+/** Sorts the best signal first: ionosphere-free, then most tracks, then by name. */
 function byWorth(a: Differences, b: Differences): number {
   if (isIonosphereFree(a) !== isIonosphereFree(b)) return isIonosphereFree(a) ? -1 : 1;
   if (a.count !== b.count) return a.count > b.count ? -1 : 1;
   return (a.signal ?? '') < (b.signal ?? '') ? -1 : 1;
 }
 
-/** Some receivers give the mean of all satellites in view as number 99. Two receivers never see the same ones: nothing cancels. */
+/**
+ * Some receivers give the mean of all satellites in view as number 99. Two receivers see different satellites, so errors do not cancel in
+ * it.
+ */
 export const isMeanOfSeveral = ({ satellite }: CggttsTrack): boolean => satellite.endsWith('99');
 
 /**
- * Each signal has its own delay in a receiver, and files list signals for which that was never measured. So only one signal
- * counts, the best that both receivers have. Before version 6 of the state machine (rules `definition`) it was the mean of all.
+ * Compares two receivers by the best signal that both have. Only one signal is used, because each has its own receiver delay, and files
+ * list signals whose delay was never calibrated. Before version 6 of the state machine (rules `definition`) all signals were averaged.
  *
  * Null when the files have no track in common. If a file repeats a track, the first one counts.
  */

@@ -1,4 +1,4 @@
-/** Where a length of time lies that is known only to be between two bounds, in nanoseconds. */
+/** Intervals for a duration that is only known to lie between two bounds, in nanoseconds. */
 
 export interface DurInterval {
   readonly lo: bigint;
@@ -15,7 +15,7 @@ export function outsideLimit(a: DurInterval, limit: bigint): boolean {
   return a.hi <= -limit || a.lo >= limit;
 }
 
-/** How far apart two that exclude each other are, to be followed by the name of the second. */
+/** Describes the gap between two disjoint intervals, e.g. "at least 5 ns ahead of". The caller appends the name of `b`. */
 export function apart(a: DurInterval, b: DurInterval): string {
   const [least, side] = a.lo > b.hi ? [a.lo - b.hi, 'ahead of'] : [b.lo - a.hi, 'behind'];
   return `at least ${least.toString()} ns ${side}`;

@@ -29,7 +29,7 @@ export interface LeapTable {
   readonly source: string;
   /** Last update, POSIX seconds. */
   readonly updatedPosix: bigint;
-  /** From here on the table says nothing about new leap seconds, POSIX seconds. */
+  /** Expiry in POSIX seconds: the table says nothing about later leap seconds. */
   readonly expiresPosix: bigint;
   /** The check word, 40 hex digits; it names the table in policy and records. */
   readonly hash: string;
@@ -37,7 +37,7 @@ export interface LeapTable {
   readonly entries: readonly [LeapEntry, ...LeapEntry[]];
 }
 
-/** A leap second as the table tells it: the offset changes from `before` to `after` at `at`. */
+/** A leap second of the table: the offset changes from `before` to `after` at `at`. */
 export interface LeapEvent {
   /** TAI instant of the 00:00:00 UTC that follows it. */
   readonly at: TaiNs;
@@ -142,7 +142,7 @@ function parseLine(line: string, parsed: ParsedLines): void {
   parsed.rows.push([BigInt(data[1] ?? ''), Number(data[2])]);
 }
 
-/** Files with the same contents but without a check word, which people take for the list. */
+/** Other leap-second files, without a check word, that are often mistaken for the list. */
 const otherFiles: readonly (readonly [start: RegExp, is: string])[] = [
   [
     /^Leap[ \t]+\d{4}\b/m,
@@ -167,8 +167,8 @@ function linesOf(text: string, rules: FileRules): readonly string[] {
  * Reads the text of a leap-seconds.list.
  *
  * @param source where the text came from, kept in the table for records
- * @param rules while an entry is applied, those of the replicated version
- * @throws LeapTableError if it is malformed, has no check word, or the check word does not fit
+ * @param rules when a log entry is applied, the rules of the replicated version
+ * @throws LeapTableError if it is malformed, has no check word, or the check word does not match
  */
 export function parseLeapTable(text: string, source: string, rules: FileRules = 'practice'): LeapTable {
   if (text.length > 1_000_000) throw new LeapTableError('it is longer than 1 MB');

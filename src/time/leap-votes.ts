@@ -13,7 +13,7 @@ export const indicatorVotes = ['silent', 'insert', 'remove', 'divided'] as const
 export const operatorVotes = ['silent', 'none', 'insert', 'remove'] as const;
 /** `expired`: the list ends before that midnight and says nothing about it. */
 export type ListVote = (typeof listVotes)[number];
-/** `silent`: every server announces nothing (LI 0), or none was heard; `divided`: they announce both. */
+/** `silent`: no server announces a leap second (LI 0), or none has answered. `divided`: servers announce both directions. */
 export type IndicatorVote = (typeof indicatorVotes)[number];
 export type OperatorVote = (typeof operatorVotes)[number];
 

@@ -1,4 +1,4 @@
-/** Lengths of time for people. Records and messages between programs have whole nanoseconds. */
+/** Formats durations for people. Records and messages between programs use whole nanoseconds. */
 
 const units = { s: 1_000_000_000n, ms: 1_000_000n, us: 1_000n, ns: 1n } as const;
 
@@ -13,6 +13,6 @@ export function formatNs(ns: bigint, sign = false): string {
   return `${mark}${magnitude / size}${decimals.replace(/0+$/, '')} ${unit}`;
 }
 
-/** A text of a node, with its nanoseconds in the unit that reads best. */
+/** Rewrites every nanosecond value in a node's message in the most readable unit. */
 export const readable = (text: string): string =>
   text.replace(/-?\b\d{4,20} ns\b/g, (length) => formatNs(BigInt(length.slice(0, -3))));

@@ -1,4 +1,4 @@
-/** Calendar months in UTC, written `2026-11`. A month is counted from the year 0, so that the next one is one more. */
+/** Calendar months in UTC, written `2026-11`. A `Month` counts months from the year 0, so the next month is `month + 1`. */
 
 import { civilFromDays, daysFromCivil } from './utc-label.js';
 import { SECONDS_PER_DAY } from './types.js';
@@ -20,7 +20,7 @@ export const monthOfYear = (month: Month): number => (month % 12) + 1;
 export const formatMonth = (month: Month): string =>
   `${yearOf(month).toString().padStart(4, '0')}-${monthOfYear(month).toString().padStart(2, '0')}`;
 
-/** Its first 00:00:00 UTC, POSIX seconds. */
+/** The month's first 00:00:00 UTC, in POSIX seconds. */
 export const beginningOf = (month: Month): bigint =>
   BigInt(daysFromCivil(yearOf(month), monthOfYear(month), 1)) * SECONDS_PER_DAY;
 

@@ -1,7 +1,6 @@
 /**
- * SHA-1 (FIPS 180-4 §6.1), for one purpose: the check word that IERS prints into leap-seconds.list. It detects transmission
- * errors and is not a security mechanism: a leap table is trusted because an administrator's signed order approved it.
- * Not exported from the room.
+ * SHA-1 (FIPS 180-4 §6.1), used only for the check word that IERS prints into leap-seconds.list. It detects transmission errors and is not
+ * a security mechanism: a leap table is trusted because an administrator's signed order approved it. Not exported from this module.
  */
 
 const rotl = (x: number, n: number): number => (x << n) | (x >>> (32 - n));

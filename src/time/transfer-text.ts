@@ -18,13 +18,13 @@ export class TimeTransferError extends Error {
 }
 
 /**
- * By which rules a file is read. `definition`: only files exactly as their format defines them. `practice`: files as receivers write them
- * and as people save and paste them. Every node reads an imported file while it applies the entry, so the replicated version
- * decides which rules hold (`fileRulesOf` in src/authority/file-rules.ts), and what `definition` accepts and says never changes.
+ * The rules by which a file is parsed. `definition` accepts only files that follow their format exactly. `practice` also accepts files as
+ * receivers write them and people save or paste them. Every node parses an imported file when it applies the entry, so the replicated
+ * version selects the rules (`fileRulesOf`), and the results and messages of `definition` must never change.
  */
 export type FileRules = 'definition' | 'practice';
 
-/** Characters. A receiver that writes every code of every satellite fills about 300 kB a day. */
+/** Maximum length in characters. A receiver that writes every code of every satellite fills about 300 kB a day. */
 const MAX_TRANSFER_FILE: Readonly<Record<FileRules, number>> = { definition: 1_000_000, practice: 2_000_000 };
 /**
  * Published files have lines of about 130 characters. The regular expressions that parse them take time quadratic in the
@@ -32,15 +32,15 @@ const MAX_TRANSFER_FILE: Readonly<Record<FileRules, number>> = { definition: 1_0
  */
 export const MAX_LINE = 1_000;
 
-/** What editors, browsers and spreadsheets put in the place of ASCII, as read octet by octet (Latin-1) or decoded. */
+/** Characters that editors, browsers and spreadsheets substitute for ASCII, both as Latin-1 octets and decoded. */
 const STRANGE_BLANKS = /\xc2?\xa0/g;
 const STRANGE_MINUS = /\xe2\x88\x92|\u2212/g;
-/** UTF-16 with its mark, or every second octet of ASCII zero. */
+/** Detects UTF-16 by its byte order mark, or by a zero in every second octet. */
 const TWO_OCTETS = /^(?:\xff\xfe|\xfe\xff|\ufffe|(?:[^\0]\0){4}|(?:\0[^\0]){4})/;
 const END_OF_DOS_FILE = '\x1a';
 const BYTE_ORDER_MARK = /^(?:\xef\xbb\xbf|\ufeff)/;
 
-/** Undoes what a text file went through without its contents being changed. Null if it is UTF-16. */
+/** Removes what editors add: byte order mark, non-ASCII spaces and minus signs, DOS end-of-file mark. Null for UTF-16. */
 export function plainText(text: string): string | null {
   if (TWO_OCTETS.test(text)) return null;
   const plain = text.replace(BYTE_ORDER_MARK, '').replace(STRANGE_BLANKS, ' ').replace(STRANGE_MINUS, '-');

@@ -1,7 +1,6 @@
 /**
- * The units of time that every room shares. Instants are TAI nanoseconds since 1970-01-01T00:00:00 TAI; the
- * monotonic scale is a node's own oscillator and means nothing outside the process that read it.
- * Brands keep the two apart: adding a TaiNs to a MonoNs does not compile.
+ * The time types that all modules share. Instants are TAI nanoseconds since 1970-01-01T00:00:00 TAI; the monotonic scale is a node's own
+ * oscillator and means nothing outside the process that read it. Brands keep the two apart: adding a TaiNs to a MonoNs does not compile.
  */
 
 declare const brand: unique symbol;
@@ -85,7 +84,7 @@ export function clockReason(state: ClockState) {
 export const leapStates = ['none', 'announced', 'inProgress', 'infoStale', 'doubtful'] as const;
 export type LeapState = (typeof leapStates)[number];
 
-/** What a majority of the nodes says of this node's clock; `unknown` while too few are heard. */
+/** The verdict of a majority of the nodes on this node's clock; `unknown` while too few answer. */
 export const peerVerdicts = ['unknown', 'agree', 'disagree'] as const;
 export type PeerVerdict = (typeof peerVerdicts)[number];
 
@@ -112,7 +111,7 @@ export interface ClockReading extends TaiInterval {
   /** TAI − UTC in whole seconds at `best`. */
   readonly taiMinusUtc: number;
   readonly leap: LeapState;
-  /** No monitor source can vouch for the reference. */
+  /** No monitor source has answered recently, so nothing confirms the reference. */
   readonly unmonitored: boolean;
   readonly anomaly: ReferenceAnomaly;
   readonly peers: PeerVerdict;

@@ -142,7 +142,7 @@ export function formatUtc(tai: TaiNs, table: LeapTable): string {
 export const formatUtcOf = (instant: InstantWithOffset): string =>
   formatUtc(asBuiltIn(instant), builtinLeapTable);
 
-/** The same in Japan Standard Time. */
+/** Like `formatUtcOf`, in Japan Standard Time. */
 export const formatJstOf = (instant: InstantWithOffset): string =>
   formatJst(asBuiltIn(instant), builtinLeapTable);
 
@@ -151,7 +151,7 @@ interface InstantWithOffset {
   readonly taiMinusUtc: number;
 }
 
-/** The instant that has this label by the built-in list. */
+/** The instant that has the same UTC label according to the built-in leap table. */
 function asBuiltIn({ best, taiMinusUtc }: InstantWithOffset): TaiNs {
   const newer = taiMinusUtc - taiMinusUtcAt(best, builtinLeapTable);
   return taiNs(best - BigInt(newer) * NS_PER_S);

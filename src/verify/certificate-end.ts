@@ -5,11 +5,11 @@ import { DAY_S } from '../time/types.js';
 
 const WARNING_DAYS = 60;
 
-/** Whole days, rounded down; negative once it has ended. */
+/** Whole days until expiry, rounded down; negative once the certificate has expired. */
 export const daysLeft = (notAfter: PosixSeconds, now: PosixSeconds): number =>
   Math.floor((notAfter - now) / DAY_S);
 
-/** The rest of a sentence about the certificate; null while its end is more than two months away. */
+/** A phrase that completes a sentence about the certificate; null while it has 60 days or more left. */
 export function endWarning(left: number): string | null {
   if (left >= WARNING_DAYS) return null;
   return left < 0 ? 'has expired' : `expires in ${left} days`;

@@ -1,7 +1,6 @@
 /**
- * What an audited device signs with the key of its TLS certificate (docs/reference/formats.md), and the check that a node's
- * testimony about the device agrees with it. Every node makes this check during apply, and an auditor makes it again
- * years later.
+ * The statements that an audited device signs with the key of its TLS certificate (docs/formats.md), and the check that a node command
+ * about the device agrees with them. Every node makes this check during apply, and an auditor repeats it years later.
  */
 
 import { bytesOf, concat, equalBytes } from '../base/bytes.js';
@@ -52,7 +51,7 @@ const MOST_PROBES = 64;
 export const probeNonce = ({ node, run, seed }: Prober, number: number): Uint8Array =>
   sha256(concat([probeDomain, seed, run, Uint8Array.of(number), bytesOf(node)])).slice(0, 16);
 
-/** Whether the readings answer probes of this prober, each another one, in order. Probes may be missing: some are lost. */
+/** Whether the readings answer distinct probes of this prober, in order. Probes may be missing, because some are lost. */
 function wereAskedBy(prober: Prober, readings: readonly Reading[]): boolean {
   let number = 0;
   return readings.every(({ nonce }) => {
@@ -61,7 +60,7 @@ function wereAskedBy(prober: Prober, readings: readonly Reading[]): boolean {
   });
 }
 
-/** A node's testimony that the device has acknowledged a stop order. */
+/** The part of a node command that shows that the device has acknowledged a stop order. */
 export interface SignedStop {
   /** Leaf of the stop order. */
   readonly order: number;
@@ -135,7 +134,7 @@ export function isStopSigned(
   );
 }
 
-/** A node's testimony that the device has received a notice. */
+/** The part of a node command that shows that the device has received a notice. */
 export interface SignedNotice {
   /** Leaf of the notice. */
   readonly notice: number;

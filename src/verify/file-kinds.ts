@@ -1,4 +1,4 @@
-/** Which kind of evidence a file is. That says nothing about whether it holds. */
+/** Recognises which kind of evidence a file holds, without verifying it. */
 
 import { equalBytes } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
@@ -8,10 +8,13 @@ import { decodeBracket } from './moment/bracket.js';
 import { openEnvelope } from './token/envelope.js';
 import { tokenFaults, type TokenFault } from './token/faults.js';
 
-/** Identifier and length of the outer sequence take no more. */
+/** Maximum bytes of the tag and length of the outer sequence. */
 const MAX_HEAD = 8;
 
-/** By the first bytes, so that a damaged time-audit certificate is refused as one, but an X.509 certificate as a wrong file. */
+/**
+ * Looks only at the first bytes, so that a damaged time-audit certificate is reported as damaged, and an X.509 certificate as the wrong
+ * file.
+ */
 export function isSignedData(bytes: Uint8Array): boolean {
   const type = oid(oids.signedData);
   const starts = Array.from({ length: MAX_HEAD + 1 }, (_, at) => bytes.subarray(at, at + type.length));

@@ -56,7 +56,7 @@ export interface Genesis {
   readonly trustAnchors: readonly Uint8Array[];
   /** First cluster policy; src/authority interprets it. */
   readonly policy: CborMap;
-  /** How many plain lines a published checkpoint needs, and from how many sites. */
+  /** How many plain signature lines a published checkpoint needs, and from how many sites. */
   readonly trust: { readonly quorum: number; readonly distinctSites: number };
   /** Version at which the cluster starts, so that a new cluster need not be raised to it step by step. Absent: 1. */
   readonly stateMachineVersion?: number;
@@ -89,7 +89,7 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
   return genesisDocument(genesis);
 }
 
-/** The same without any check. A document has one encoding, so these are also the bytes that a genesis was read from. */
+/** Like `encodeGenesis`, without checks. A document has one encoding, so the result equals the bytes that it was decoded from. */
 export function genesisDocument(genesis: Genesis): Uint8Array {
   return encode({
     v: formatVersion,

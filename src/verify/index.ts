@@ -71,7 +71,7 @@ export { STOPS_SETTLE_AFTER, type Restriction } from './moment/restriction.js';
 export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from './time-stamp-token.js';
 export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from './moment/units.js';
 
-// The answer about a moment or a certificate, with what was found out later, and its words in English and Japanese.
+// The answer about a moment or a certificate, including later doubts, and its messages in English and Japanese.
 export { answerOfRefusal, type Answer, type Judged, type Missing } from './answer/answer.js';
 export { judgeCertificate, type JudgedCertificate } from './answer/certificate.js';
 export type { Findings } from './answer/findings.js';

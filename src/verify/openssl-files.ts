@@ -1,4 +1,4 @@
-/** A certificate as files for whoever has OpenSSL and nothing of ours. */
+/** Exports a certificate as files that OpenSSL can verify without this software. */
 
 import { toBase64 } from '../base/base64.js';
 import { readSignedData } from './certificate/cms.js';

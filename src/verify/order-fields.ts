@@ -1,13 +1,13 @@
-/**
- * The fields of an order, each declared once. From the declaration follow the type of the order, how it is read from a
- * statement and how it is written into one.
- */
+/** Declares the fields of an order. One declaration yields the order's type, its reader and its writer. */
 
 import type { CborInput, CborObject } from '../base/cbor.js';
 import type { CborReader, LengthBounds } from '../base/cbor-reader.js';
 
 export interface Field<T> {
-  /** Checks only type and length: whether the value is allowed, the effect of the order decides. @throws CborError */
+  /**
+   * Checks only type and length. Applying the order decides whether the value is allowed.
+   * @throws CborError
+   */
   readonly read: (reader: CborReader, key: string) => T;
   /** Undefined leaves the key out. */
   readonly write: (value: T) => CborInput | undefined;
@@ -15,7 +15,7 @@ export interface Field<T> {
 
 export type Fields<V> = { readonly [K in keyof Required<V>]: Field<V[K]> };
 
-/** An order by its name on the wire. */
+/** The encoding of one kind of order, identified by its name on the wire. */
 export interface OrderFormat<N extends string, V> {
   readonly command: N;
   /** The keys of its body. */
@@ -25,7 +25,7 @@ export interface OrderFormat<N extends string, V> {
   readonly write: (order: V) => CborObject;
 }
 
-/** The order that a format reads; of several formats, one of their orders. */
+/** The order type of a format, or the union of order types for a union of formats. */
 export type OrderOf<F> = F extends OrderFormat<infer N, infer V> ? { readonly command: N } & V : never;
 
 export function orderFormat<const N extends string, V extends object>(
@@ -38,7 +38,7 @@ export function orderFormat<const N extends string, V extends object>(
     keys,
     read: (body) => ({
       command,
-      // `fromEntries` forgets which value belongs to which key.
+      // The cast is needed because `fromEntries` loses the type of each key.
       ...(Object.fromEntries(
         keys
           .map((key) => [key, fields[key].read(body, key)] as const)

@@ -71,7 +71,7 @@ export const readSignedOrder = (reader: CborReader): SignedOrder => ({
   algorithm: reader.text('algorithm', { max: 32 }),
 });
 
-/** Whether this key signed the order, with an algorithm of the allow-list. Total. */
+/** Whether this key signed the order, with an algorithm of the allow-list. Never throws. */
 export function isSignedBy(order: SignedOrder, spki: Uint8Array, verifier: SignatureVerifier): boolean {
   if (!isAllowed(order.algorithm, 'command')) return false;
   // isAllowed knows only names of SignatureAlgorithm for this use.

@@ -1,7 +1,6 @@
 /**
- * Who is at the other end of a TLS connection. The TLS library has verified the chain to the cluster's root; this file
- * reads the identity in the certificate and compares it with the expected one. Peers are dialled by address: names in
- * DNS decide nothing.
+ * Identifies the peer of a TLS connection. The TLS library has verified the chain to the cluster's root; this file reads the identity in
+ * the certificate and compares it with the expected one. Peers are dialled by address, and DNS names play no part.
  */
 
 import { equalBytes } from '../base/bytes.js';
@@ -26,14 +25,14 @@ export class PeerRefusedError extends Error {
 
 export interface Peer {
   readonly identity: Identity;
-  /** The identity's one text. */
+  /** The identity as its canonical URI. */
   readonly uri: string;
   readonly certificate: Certificate;
 }
 
 /**
- * The one identity of a certificate that a TLS library has verified. `side` is the peer's: a server's certificate does
- * not make a client, nor the other way round.
+ * Returns the identity in a certificate that the TLS library has verified. `side` is the peer's side: a server certificate is not accepted
+ * from a client, nor the other way round.
  * @throws PeerRefusedError when the certificate names no identity or several, or is not meant for that side
  */
 export function peerOf(certificateDer: Uint8Array, side: 'server' | 'client'): Peer {

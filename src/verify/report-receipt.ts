@@ -1,6 +1,6 @@
 /**
- * The receipt of a monthly report: its signature, for a subscriber who cannot derive the report from the log. It proves two records under
- * one published checkpoint: that a node derived a file with this hash, and that the cluster took it as confirmed.
+ * The receipt of a monthly report, which serves as its signature for a subscriber who cannot derive the report from the log. It proves two
+ * records under one published checkpoint: that a node derived a file with this hash, and that the cluster confirmed it.
  */
 
 import { equalBytes } from '../base/bytes.js';
@@ -15,13 +15,13 @@ import { MAX_NOTE_BYTES } from './log/note.js';
 import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from './log/receipt.js';
 
 export const REPORT_RECEIPT_VERSION = 1;
-/** As large as a document can be. */
+/** The same as the size limit of a document. */
 export const MAX_REPORT_BYTES = 20_000_000;
 
 export interface ReportReceipt {
   /** Signed note. */
   readonly checkpoint: Uint8Array;
-  /** The changes of the members until then; absent if there were none. */
+  /** The membership changes up to the checkpoint; absent if there were none. */
   readonly members?: readonly MembershipStep[] | undefined;
   readonly report: ProvenLeaf;
   /** See `reportConfirmedBy`. */
@@ -45,7 +45,10 @@ export const encodeReportReceipt = ({
     confirmation: provenInput(confirmation),
   });
 
-/** Decodes one of at most 1 MiB without verifying it. @throws CborError */
+/**
+ * Decodes a report receipt of at most 1 MiB without verifying it.
+ * @throws CborError
+ */
 export const decodeReportReceipt = (bytes: Uint8Array): ReportReceipt =>
   decodeMap(
     bytes,
@@ -67,7 +70,7 @@ export const decodeReportReceipt = (bytes: Uint8Array): ReportReceipt =>
 export interface RecordedReport {
   readonly subscriber: string;
   readonly month: Month;
-  /** 1, and one more for each correction. */
+  /** Starts at 1, and increases with each correction. */
   readonly number: number;
   /** SHA-256 of the file. */
   readonly hash: Uint8Array;
@@ -75,7 +78,7 @@ export interface RecordedReport {
   readonly node: string;
 }
 
-/** Null for any other record. Total. */
+/** Null for any other record. Never throws. */
 export function readReportRecord(record: CborMap): RecordedReport | null {
   const [subscriber, written, number, hash, node] = ['subscriber', 'month', 'number', 'hash', 'node'].map(
     (key) => record.get(key),

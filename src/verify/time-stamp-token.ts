@@ -1,6 +1,6 @@
 /**
- * Time-stamp tokens (RFC 3161, RFC 5816) of audited TSAs: what one says of time, and whether a registered time-stamping
- * unit signed it. Whether the stamped data are the right ones is for the TSA's own verifiers to say.
+ * Reads the time-stamp tokens (RFC 3161, RFC 5816) of audited TSAs, and checks whether a registered time-stamping unit signed one. Checking
+ * the stamped data is left to the TSA's own verifiers.
  */
 
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
@@ -25,15 +25,15 @@ import { damaged, tokenFaults, type TokenFault } from './token/faults.js';
 
 export type { TokenFault };
 
-/** Of the certificates in a token, so many are looked at: each may cost a verification. Real tokens carry up to about ten. */
+/** How many of a token's certificates are examined, since each may cost a verification. Real tokens carry up to about ten. */
 const MAX_CARRIED = 100;
 
 export interface TimeStampToken {
   /** `genTime` as the token writes it, e.g. 20261124120000.25Z. */
   readonly genTime: string;
-  /** The same as POSIX seconds, as the validity of certificates counts. */
+  /** `genTime` in POSIX seconds, for comparison with the validity of certificates. */
   readonly seconds: PosixSeconds;
-  /** When it was made: `genTime`, wider by the accuracy that the token states, and by the digits that it leaves out. */
+  /** When the token was made: `genTime`, widened by the stated accuracy and by the digits that it omits. */
   readonly made: TaiInterval;
   readonly serial: bigint;
   readonly signer: TokenSigner;
@@ -45,7 +45,7 @@ interface TokenSigner {
   readonly serial: bigint | null;
   /** The identifier of its key; null if the token has issuer and serial number instead. */
   readonly keyId: Uint8Array | null;
-  /** Of the signer's certificate (ESSCertIDv2); null where the token has it by a hash that is not judged. */
+  /** Hash of the signer's certificate (ESSCertIDv2); null if it is absent or uses a hash function that is not judged. */
   readonly certificateHash: { readonly name: TokenHash; readonly value: Uint8Array } | null;
   /** The certificates that the token carries. They are not signed. */
   readonly certificates: readonly Uint8Array[];
@@ -171,7 +171,7 @@ function attributesOf(reader: DerReader): ReadonlyMap<string, DerReader> {
   return found;
 }
 
-/** SHA-256 is the default and then not named. */
+/** Reads the certificate hash of ESSCertIDv2. SHA-256 is the default algorithm, and is not named. */
 function hashIn(signingCertificate: DerReader | undefined): TokenSigner['certificateHash'] {
   if (signingCertificate === undefined) return null;
   const id = intoBer(intoBer(intoBer(signingCertificate)));
@@ -179,7 +179,7 @@ function hashIn(signingCertificate: DerReader | undefined): TokenSigner['certifi
   return name === undefined ? null : { name, value: id.octets() };
 }
 
-/** What is needed of the certificate of a time-stamping unit. Public authorities issue it, by rules of their own. */
+/** The needed fields of a time-stamping unit's certificate. Public authorities issue these under their own profiles. */
 export interface UnitCertificate {
   readonly der: Uint8Array;
   readonly serial: bigint;
@@ -212,7 +212,7 @@ export function readUnitCertificate(der: Uint8Array): UnitCertificate | null {
   }
 }
 
-/** Whether the token names this certificate as that of its signer. A signed hash counts before the unsigned identifier. */
+/** Whether the token names this certificate as its signer's. The signed hash takes precedence over the unsigned identifier. */
 function isNamed({ certificateHash, issuer, serial, keyId }: TokenSigner, unit: UnitCertificate): boolean {
   if (certificateHash !== null)
     return equalBytes(certificateHash.value, tokenDigest(certificateHash.name, unit.der));

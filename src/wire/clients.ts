@@ -38,7 +38,7 @@ export interface Clients {
   'grpc.health.v1.Health': HealthClient;
 }
 
-/** A class for each service, not for each client: code that meets hundreds of classes is never made fast. */
+/** One class per service rather than per client, because the JIT cannot optimise code that sees hundreds of classes. */
 const constructors = new Map<keyof Clients, ServiceClientConstructor>();
 
 function constructorOf(name: keyof Clients): ServiceClientConstructor {
@@ -70,7 +70,7 @@ export const defaultClientOptions: ClientOptions = {
   'grpc.enable_retries': 0,
   // Otherwise a proxy could be set in the environment.
   'grpc.enable_http_proxy': 0,
-  // Statistics that nobody reads, updated with every message.
+  // Channelz would update statistics that nobody reads with every message.
   'grpc.enable_channelz': 0,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.initial_reconnect_backoff_ms': 100,

@@ -1,6 +1,6 @@
 /**
- * Conversions between our own types and protobuf messages, put together from those of single fields. A field has the same name on both
- * sides, except that in proto/ it ends with its unit.
+ * Builds converters between our own types and protobuf messages from converters of single fields. A field has the same name on both sides,
+ * except that in proto/ it ends with its unit.
  */
 
 import { durNs, type DurNs, type TaiNs } from '../time/types.js';
@@ -9,9 +9,9 @@ import { MalformedMessage } from './malformed.js';
 import { plainBytes } from './protobuf.js';
 
 export interface Codec<Ours, Sent = unknown> {
-  /** With which the name of such a field ends. */
+  /** The suffix of the field's name in proto/. */
   readonly unit?: 'S' | 'Ns' | 'TaiNs';
-  /** If it was not sent, our message lacks the field altogether. */
+  /** Set for a field added in a later release: if it was not sent, our message omits it. */
   readonly isLater?: true;
   readonly toProto: (ours: Ours) => Sent;
   /**
@@ -22,7 +22,7 @@ export interface Codec<Ours, Sent = unknown> {
   readonly fromProto: (name: string, proto: unknown) => Ours;
 }
 
-/** Of a value that is the same on both sides. `read` returns it, or throws. */
+/** A codec for a value that is the same on both sides. `read` validates and returns it, or throws. */
 const same = <Value>(read: (name: string, value: Value) => Value): Codec<Value> => ({
   toProto: (value) => value,
   fromProto: (name, value) => read(name, value as Value),
@@ -108,8 +108,8 @@ export const later = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Me
 });
 
 /**
- * One of several messages, in the oneof `message`.
- * @param others said of what is none of them
+ * A codec for the oneof `message`.
+ * @param others the error detail for a message of none of these kinds
  */
 export function oneOf<Message extends { readonly kind: string }>(
   kinds: {

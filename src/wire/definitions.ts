@@ -1,6 +1,6 @@
 /**
- * Where the definitions of proto/ come from: the files beside package.json. The package of the SDK alone has them inside its program
- * (scripts/pack-sdk.js puts another module in the place of this one).
+ * Loads the protobuf definitions from proto/ beside package.json. The standalone SDK package embeds them instead: scripts/pack-sdk.js
+ * replaces this module.
  */
 
 import { readdirSync } from 'node:fs';

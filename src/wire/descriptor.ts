@@ -26,7 +26,7 @@ type Subscribe = ConsensusServiceDefinition['Subscribe'];
 type SubscribeInput = Parameters<Subscribe['requestSerialize']>[0];
 type SubscribeOutput = ReturnType<Subscribe['requestDeserialize']>;
 
-/** Peer messages and laboratory appends use the codecs of this room instead of the loader's. */
+/** Peer messages and laboratory appends use this module's hand-written codecs instead of the loader's. */
 export interface Services {
   'taa.v1.TimeService': TimeServiceDefinition;
   'taa.v1.LogService': LogServiceDefinition;
@@ -78,7 +78,7 @@ function withOwnCodecs(name: ServiceName, definition: Services[ServiceName]): Se
       ...service,
       ListAudits: {
         ...service.ListAudits,
-        // ./past-audits.ts has encoded it, in another thread.
+        // A Buffer was already encoded by ./past-audits.ts in another thread.
         responseSerialize: (message: Buffer | Response) =>
           Buffer.isBuffer(message) ? message : responseSerialize(message),
       },

@@ -1,4 +1,4 @@
-/** Doubts as messages of proto/taa/v1/doubt.proto, and back. */
+/** Converts doubts to and from the messages of proto/taa/v1/doubt.proto. */
 
 import { taiNs } from '../time/types.js';
 import { doubtCauses, type Doubt, type DoubtPeriod } from '../verify/doubts/doubt.js';

@@ -30,11 +30,11 @@ export function hostPortFault(text: string): string | null {
     return isIPv6(host.slice(1, -1)) && /^[0-9a-f:]+$/i.test(host.slice(1, -1))
       ? null
       : 'is no complete IPv6 address';
-  // The system would complete it: 192.0.2 becomes 192.0.0.2, and 010.0.0.1 becomes 8.0.0.1.
+  // The resolver would reinterpret it: 192.0.2 becomes 192.0.0.2, and 010.0.0.1 becomes 8.0.0.1.
   return endsInNumber(host) && !isIPv4(host) ? 'is no complete IP address' : null;
 }
 
-/** No name ends in a number: whatever does is taken for an address (WHATWG URL §3.5). */
+/** A host that ends in a number is treated as an IP address, never as a name (WHATWG URL §3.5). */
 export const endsInNumber = (host: string): boolean => /(^|\.)(\d+|0x[0-9a-f]*)\.?$/i.test(host);
 
 /** The text that `parseHostPort` reads. */

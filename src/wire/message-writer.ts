@@ -1,19 +1,19 @@
-/** Writes protobuf messages of any length, with integers of 64 bits: what ./protobuf.ts leaves out for speed between nodes. */
+/** Writes protobuf messages of any length, with 64-bit integers. ./protobuf.ts omits both for the sake of speed between nodes. */
 
 import { wireType } from './protobuf.js';
 
 const utf8 = new TextEncoder();
 
-/** A message within another one: its length is written once it is known, in two bytes. */
+/** Size limit of a nested message, whose length is filled in afterwards in two bytes. */
 const MAX_INNER = 1 << 14;
 
-/** The halves of a 64-bit integer, wherever they stand in the memory of this machine. */
+/** Splits a 64-bit integer into its 32-bit halves, whatever the machine's byte order. */
 const whole = BigInt64Array.of(1n);
 const halves = new Int32Array(whole.buffer);
 const LOW = halves.indexOf(1);
 const HIGH = 1 - LOW;
 
-/** The lowest 28 bits as four bytes of a varint that goes on. */
+/** Encodes the lowest 28 bits as four varint bytes, all with the continuation bit. */
 const fourGroups = (bits: number): number =>
   (bits & 0x7f) |
   ((bits << 1) & 0x7f00) |
@@ -25,10 +25,10 @@ export class MessageWriter {
   #bytes = new Uint8Array(1 << 16);
   #view = new DataView(this.#bytes.buffer);
   #at = 0;
-  /** The same few names come again and again. */
+  /** Cache of encoded texts, because the same few names recur. */
   readonly #texts = new Map<string, Uint8Array>();
 
-  /** As protobuf does, a zero is left out. The field's number is below 16, as everywhere here. */
+  /** Omits a zero, as protobuf does. Field numbers must be below 16, here and in all other methods. */
   integer(field: number, value: number): this {
     return value >>> 0 === value ? this.#nonZero(field, 0, value | 0) : this.long(field, BigInt(value));
   }
@@ -49,7 +49,10 @@ export class MessageWriter {
     return this;
   }
 
-  /** What follows is a message in this field. @returns what `end` takes */
+  /**
+   * Begins a nested message in this field.
+   * @returns the position to pass to `end`
+   */
   begin(field: number): number {
     this.#key(field, wireType.bytes);
     return (this.#at += 2);
@@ -65,22 +68,22 @@ export class MessageWriter {
     return this;
   }
 
-  /** How many bytes are written. */
+  /** The number of bytes written so far. */
   get length(): number {
     return this.#at;
   }
 
-  /** The fields between these two lengths once more, which is much faster than writing them. */
+  /** Appends a copy of the bytes between two earlier positions, which is much faster than encoding those fields again. */
   again(start: number, end: number): void {
     this.#room(end - start + 4);
     const distance = this.#at - start;
     const view = this.#view;
-    // In words, the last of which may reach beyond the end: to call `copyWithin` takes longer than this.
+    // Copy in 32-bit words, the last of which may overshoot the end. This is faster than calling `copyWithin`.
     for (let at = start; at < end; at += 4) view.setInt32(at + distance, view.getInt32(at, true), true);
     this.#at = end + distance;
   }
 
-  /** Nothing may be written after it. */
+  /** Returns the message. Nothing may be written afterwards. */
   finish(): Uint8Array {
     return this.#bytes.subarray(0, this.#at);
   }
@@ -105,7 +108,7 @@ export class MessageWriter {
     this.#view = new DataView(larger.buffer);
   }
 
-  /** In two halves: arithmetic on a BigInt for each byte would take ten times as long. */
+  /** Takes the value as two 32-bit halves, because BigInt arithmetic for each byte would take ten times as long. */
   #varint(upper: number, lower: number): void {
     const bytes = this.#bytes;
     let at = this.#at;

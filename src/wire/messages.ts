@@ -31,15 +31,15 @@ export interface TimeMessage {
   readonly uncertified: boolean;
 }
 
-/** From the client. */
+/** A message from the client. */
 export type SessionRequest =
   | {
       readonly kind: 'hello';
       readonly session: Uint8Array;
       readonly software: string;
-      /** It takes notices. Undefined: no. */
+      /** True if the client accepts notices. */
       readonly notices?: boolean | undefined;
-      /** How long it waits for its turn; absent: not longer than for any answer. */
+      /** How long the client will wait in the admission queue. If absent, no longer than for any other reply. */
       readonly patience?: DurNs | undefined;
       /** Absent: the client drops its stop order when Welcome names none. */
       readonly stopReport?: StopReport | undefined;
@@ -78,20 +78,20 @@ export interface StopOrderMessage {
   readonly reason: string;
 }
 
-/** The stop order that a client obeys, if any. */
+/** The stop order that a client is under, if any. */
 export interface StopReport {
   readonly stop: StopOrderMessage | null;
 }
 
-/** The time authority tells its subscriber something. */
+/** A notice from the time authority to its subscriber. */
 export interface NoticeMessage {
-  /** Its number: the leaf index of its record, or a higher one after a recovery. It may come again. */
+  /** The notice's number: the leaf index of its record, or a higher number after a recovery. A notice may be delivered twice. */
   readonly notice: number;
-  /** What it is about. */
+  /** The kind of notice. */
   readonly topic: string;
   readonly subject: string;
   readonly text: string;
-  /** The facts in it, for programs. */
+  /** The notice's facts in machine-readable form. */
   readonly values: Readonly<Record<string, string>>;
 }
 
@@ -119,7 +119,7 @@ export interface OutcomeMessage {
   readonly voided: boolean;
 }
 
-/** From the node. */
+/** A message from the node. */
 export type SessionResponse =
   | {
       readonly kind: 'welcome';
@@ -139,7 +139,7 @@ export type SessionResponse =
   | ({ readonly kind: 'stopOrder' } & StopOrderMessage)
   | { readonly kind: 'stopRelease'; readonly order: number }
   | { readonly kind: 'goingAway'; readonly reason: string }
-  /** Many clients connect at the same time: Welcome follows in about that time. */
+  /** The client is in the admission queue, because many are connecting. Welcome follows after about `expected`. */
   | { readonly kind: 'inLine'; readonly expected: DurNs }
   /** Another program has opened a session at `node` with the same certificate. */
   | { readonly kind: 'otherProgram'; readonly node: string }
@@ -149,6 +149,6 @@ export type SessionResponse =
 export interface Refusal {
   readonly reason: string;
   readonly detail: string;
-  /** When to come back, if the node knows. Unit: ms. */
+  /** How long to wait before retrying, if the node knows. Unit: ms. */
   readonly retryAfterMs?: number;
 }

@@ -1,6 +1,6 @@
 /**
- * The answer to ListAudits. A month of one device has some 43,000 audits: the node writes them by hand, in the thread that found them.
- * Whoever asks reads them like any message.
+ * Encodes and decodes the response to ListAudits. One device has some 43,000 audits a month, so the node encodes them with a hand-written
+ * codec, in the thread that found them. Clients decode them like any other message.
  */
 
 import type { DurNs, TaiNs } from '../time/types.js';
@@ -51,8 +51,8 @@ export interface PastAuditsMessage {
 const verdictNumbers: Readonly<Record<StatementVerdict, number>> = { pass: 1, fail: 2, inconclusive: 3 };
 
 /**
- * The bytes of a ListAuditsResponse.
- * @param find hands over each audit, and returns where the next page begins
+ * Encodes a ListAuditsResponse.
+ * @param find calls `found` for each audit, and returns where the next page begins
  */
 export function encodePastAudits(
   size: number,
@@ -67,7 +67,7 @@ export function encodePastAudits(
     .finish();
 }
 
-/** Most audits have the verdict and the terms of the one before. */
+/** Most audits have the same verdict and policy as the previous one, so its encoded fields are copied. */
 class TermsWriter {
   #last: { readonly audit: PastAuditMessage; readonly start: number; readonly end: number } | null = null;
 
@@ -121,7 +121,7 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: Terms
   writer.end(whole);
 }
 
-/** Of an sint32. */
+/** The ZigZag encoding of an sint32. */
 const zigzag = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
 
 /** @throws MalformedMessage */

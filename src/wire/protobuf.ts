@@ -10,7 +10,7 @@
 import { MalformedMessage } from './malformed.js';
 
 /**
- * The same bytes as a plain Uint8Array. Buffers are not passed on to other rooms, because `slice` of a Buffer returns a view, where that
+ * Views the bytes as a plain Uint8Array. Buffers are not passed on to other modules, because `slice` of a Buffer returns a view, where that
  * of a Uint8Array returns a copy.
  */
 export const plainBytes = (bytes: Uint8Array): Uint8Array =>

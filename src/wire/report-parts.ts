@@ -1,4 +1,4 @@
-/** A monthly report comes in parts (taa.v1.ReportService). */
+/** Downloads a monthly report, which taa.v1.ReportService serves in parts. */
 
 import { concat } from '../base/bytes.js';
 import { MAX_REPORT_BYTES } from '../verify/report-receipt.js';
@@ -7,9 +7,9 @@ import type { GetReportResponse__Output } from './gen/taa/v1/GetReportResponse.j
 import { MalformedMessage } from './malformed.js';
 
 /**
- * The whole file with its receipt; neither is verified.
- * @param number 0: the newest
- * @throws what `ask` does; MalformedMessage if the parts make no report
+ * Returns the whole file with its receipt; neither is verified.
+ * @param number 0 for the newest
+ * @throws whatever `ask` throws; MalformedMessage if the parts do not form a report
  */
 export async function collectReport(
   ask: (request: GetReportRequest) => Promise<GetReportResponse__Output>,
@@ -21,7 +21,7 @@ export async function collectReport(
   if (size > MAX_REPORT_BYTES) throw new MalformedMessage('size', `no report has ${size} bytes`);
   const parts = [first.data];
   for (let at = first.data.length; at < size;) {
-    // By its number: a correction may be made meanwhile.
+    // Request the rest by number, because a correction may be issued during the download.
     const { data } = await ask({ month, number: first.number, at });
     if (data.length === 0) throw new MalformedMessage('data', `the report ends after ${at} of ${size} bytes`);
     parts.push(data);

@@ -16,7 +16,7 @@ import {
 export interface RpcErrorOptions extends ErrorOptions {
   /** Name of the node to call instead. */
   readonly leader?: string | null;
-  /** After which time the same call is welcome again; null if the other side does not say. Unit: ms. */
+  /** How long to wait before repeating the call; null if the other side does not say. Unit: ms. */
   readonly retryAfterMs?: number | null;
 }
 
@@ -35,7 +35,7 @@ export class RpcError extends Error {
   readonly retryable: boolean;
   /** Name of the node to call instead; null if it is unknown. */
   readonly leader: string | null;
-  /** After which time to call again; null if that was not said. Unit: ms. */
+  /** How long to wait before calling again; null if the other side did not say. Unit: ms. */
   readonly retryAfterMs: number | null;
   /** What happened in this case, without reason and remedy. */
   readonly detail: string;
@@ -113,7 +113,7 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 
-/** At most a day: whatever a node says, its clients come back. */
+/** Caps the retry delay at a day, so that clients come back whatever a node says. */
 const MAX_PAUSE_MS = 86_400_000;
 
 const pauseIn = (text = ''): number | null =>
@@ -145,7 +145,7 @@ function reasonOfStatus(code: number, text: string): ErrorReason {
     case statusCodes.PERMISSION_DENIED:
       return 'ROLE_NOT_ALLOWED';
     case statusCodes.RESOURCE_EXHAUSTED:
-      // grpc-js's own words: for its size limit, and for a stream that the server reset with ENHANCE_YOUR_CALM.
+      // These are grpc-js's own messages for its size limit, and for a stream that the server reset with ENHANCE_YOUR_CALM.
       if (/larger than/i.test(text)) return 'MESSAGE_TOO_LARGE';
       return /bandwidth exhausted/i.test(text) ? 'SLOW_CONSUMER' : 'OVERLOADED';
     case statusCodes.OUT_OF_RANGE:

@@ -1,7 +1,7 @@
 /**
- * Converts the messages of taa.v1.TimeService. Each of our messages has exactly one protobuf form. A protobuf message gives
- * one of ours, or a MalformedMessage that names the invalid field. The ranges are those of time.proto: of what a client sends, texts
- * and lengths are checked, too; of what a node sends, the numbers on which leases and stops depend.
+ * Converts the messages of taa.v1.TimeService. Each of our messages has exactly one protobuf form. A protobuf message gives one of ours, or
+ * a MalformedMessage that names the invalid field. The ranges are those of time.proto. In client messages, texts and lengths are checked
+ * too; in node messages, the numbers on which leases and stops depend.
  */
 
 import * as field from './codec.js';
@@ -25,7 +25,7 @@ import type {
 
 const nonce = field.bytes(8, 32);
 const probeNonce = field.bytes(16);
-/** Of a request: 1, 2, 3 … */
+/** A request number: 1, 2, 3 … */
 const number = field.count(1);
 const signed = { statement: field.bytes(1, 65_536), signature: field.bytes(1, 1_024) };
 const stop = { order: field.count(), reason: field.anyText };

@@ -1,6 +1,6 @@
 /**
- * What a command prints: one document. JSON and YAML carry the same value with stable camelCase keys, 64-bit integers as
- * decimal strings with plain numbers beside them, and bytes as lower-case hex; the table is for reading.
+ * Prints a command's result as one document. JSON and YAML carry the same value, with stable camelCase keys, bytes as lower-case hex, and
+ * 64-bit integers as decimal strings with plain numbers beside them. Tables are for people.
  */
 
 import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs';
@@ -16,10 +16,10 @@ export type OutputFormat = (typeof outputFormats)[number];
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 
-/** Where text goes. `process.stdout` is one. */
+/** A destination for text, such as `process.stdout`. */
 export interface Sink {
   write(text: string): unknown;
-  /** Of a terminal. */
+  /** Only a terminal sets these three fields. */
   readonly isTTY?: boolean;
   readonly rows?: number;
   readonly columns?: number;
@@ -29,7 +29,7 @@ function yamlOf(value: Json): string {
   const document = new Document(withPlainNumbers(value));
   visit(document, {
     Scalar(_key, scalar) {
-      // Only between double quotes does YAML read an escape.
+      // YAML interprets escapes only inside double quotes.
       if (typeof scalar.value === 'string' && needsEscape(scalar.value)) scalar.type = 'QUOTE_DOUBLE';
     },
   });
@@ -46,7 +46,7 @@ export function printDocument(sink: Sink, format: OutputFormat, value: Json, tab
       return;
     case 'table':
     case 'wide':
-      // Cells are clean already; remarks below a table may quote what a node said.
+      // Cells are already sanitised, but remarks below a table may quote text from a node.
       sink.write(safeLines(table()));
   }
 }
@@ -67,8 +67,8 @@ export function printStreamed(sink: Sink, format: OutputFormat, value: Json, lin
 }
 
 /**
- * Where `replaceFile` puts the new file, behind symbolic links; null if it writes to what is there. That may be a file, too: what
- * comes after it on a redirected /dev/stdout would be lost with the old one.
+ * The path that `replaceFile` replaces, with symbolic links resolved; null if it must write in place. Paths in /dev are written in place
+ * even if they lead to a file: replacing a redirected /dev/stdout would lose all later output.
  */
 function replacedFile(path: string): string | null {
   const found = path.startsWith('/dev/') ? undefined : statSync(path, { throwIfNoEntry: false });
@@ -77,8 +77,8 @@ function replacedFile(path: string): string | null {
 }
 
 /**
- * Replaces a file as a whole, so that a failure leaves the old one. A device is written to instead: it must stay what it is. So must
- * a symbolic link, also one to a file that does not exist yet.
+ * Replaces a file atomically, so that a failure leaves the old one. Devices and symbolic links, even dangling ones, are written through and
+ * never replaced.
  */
 export async function replaceFile(path: string, bytes: Uint8Array, mode: number): Promise<void> {
   const file = replacedFile(path);
@@ -86,7 +86,7 @@ export async function replaceFile(path: string, bytes: Uint8Array, mode: number)
   else await writeFileAtomically(file, bytes, mode);
 }
 
-/** @throws CliError usage when `replaceFile` could not make the file, as far as can be seen now */
+/** @throws CliError usage if it is already clear that `replaceFile` would fail */
 export function requireWritable(flag: string, path: string): void {
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)

@@ -1,6 +1,6 @@
 /**
- * 64-bit integers are decimal strings, because a reader of JSON would round them. Beside each stands a number to compare and to
- * calculate with: `limitSeconds` beside `limitNs`, `termNumber` beside `term`. The key decides: a subscriber may be called 123.
+ * Adds a plain number beside each 64-bit integer, which is a decimal string because JSON readers would round it: `limitSeconds` beside
+ * `limitNs`, `termNumber` beside `term`. Fields are chosen by key, because a subscriber may be called 123.
  */
 
 import type { Json } from './output.js';
@@ -21,7 +21,7 @@ const counts = new Set([
 ]);
 const countEndings = /(Index|Size|Leaf|Term|Sequence|Version|Order|Samples|Rounds|Left|Ppb|PosixS|Seconds)$/;
 
-/** Null stays null, so that a key does not come and go with its value. */
+/** A null duration gets a null companion, so that the set of keys does not depend on the values. */
 function beside(key: string, value: Json): readonly (readonly [string, Json])[] {
   const isNs = key.endsWith('Ns');
   if (isNs && value === null) return [[key.replace(/Ns$/, 'Seconds'), null]];

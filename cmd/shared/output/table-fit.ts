@@ -1,22 +1,19 @@
-/**
- * How a table that is too wide is made to fit: details are left out, then long texts go on in further lines, and only then other
- * columns are left out.
- */
+/** Fits a table into a width: first drops detail columns, then wraps long texts, and only then drops other columns. */
 
 import { widthOf } from './text-width.js';
 
 export interface Measured {
-  /** Of its widest cell. */
+  /** The width of the column's widest cell. */
   readonly width: number;
-  /** It is never made narrower. */
+  /** The column's minimum width. */
   readonly least: number;
   readonly isDetail: boolean;
 }
 
 export const GAP = 2;
-/** Times and ids stay whole; a longer word is broken. */
+/** Times and ids stay whole; longer words are broken. */
 const LONGEST_WORD = 32;
-/** A narrower column would be a word a line. */
+/** A narrower column would hold only one word on each line. */
 const NARROWEST = 24;
 
 export const leastWidth = (cells: readonly string[]): number =>
@@ -47,7 +44,7 @@ export function fitted(columns: readonly Measured[], limit: number): readonly (n
   return all.map((column) => (kept.includes(column) ? column.width : null));
 }
 
-/** The longest beginning that fits. */
+/** The longest prefix of the text that fits the width. */
 export function beginningOf(text: string, width: number): string {
   let end = 0;
   let taken = 0;
@@ -59,7 +56,10 @@ export function beginningOf(text: string, width: number): string {
   return text.slice(0, end);
 }
 
-/** Broken at spaces, and anywhere in a text without them, as Japanese is. @param width at least 2 */
+/**
+ * Wraps at spaces, or anywhere in a text without spaces, such as Japanese.
+ * @param width at least 2
+ */
 export function linesOf(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (let rest = text; ;) {

@@ -10,20 +10,20 @@ export { printable, widthOf };
 export interface Column<Row> {
   readonly title: string;
   readonly value: (row: Row) => string;
-  /** Numbers stand to the right. */
+  /** Right-aligns the column. */
   readonly right?: boolean;
-  /** In the place of the value where the table is too wide. */
+  /** A shorter value, used when the table is too wide. */
   readonly short?: (row: Row) => string;
-  /** It is left out first where the table is too wide. */
+  /** Marks a column that is dropped first when the table is too wide. */
   readonly detail?: boolean;
-  /** Its end is left out there, so that a row stays one line. */
+  /** Truncates the value instead of wrapping it, so that a row stays on one line. */
   readonly cut?: boolean;
 }
 
-/** Of the tables that are being rendered. */
+/** The maximum width of the tables that are being rendered. */
 let limit = Infinity;
 
-/** Every table that `render` makes has at most so many columns: whoever describes a table need not know where it goes. */
+/** Limits the width of every table that `render` makes, so that the code that defines a table need not know the terminal. */
 export function withinColumns(columns: number, render: () => string): string {
   const before = limit;
   limit = columns;
@@ -82,18 +82,18 @@ function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
   );
 }
 
-/** Name and value, one a line. */
+/** Renders one name and value on each line. */
 export function renderFields(fields: readonly (readonly [name: string, value: string])[]): string {
   const lines = fields.map(([name, value]) => [printable(name), printable(value)] as const);
   const width = widest(lines.map(([name]) => name));
   return lines.map(([name, value]) => `${pad(name, width, false)}  ${value}`.trimEnd() + '\n').join('');
 }
 
-/** Not by spreading into Math.max: the history of some months has more rows than a call takes arguments. */
+/** Avoids spreading into Math.max: some months of history have more rows than a call can take arguments. */
 const widest = (texts: readonly string[]): number =>
   texts.reduce((most, text) => Math.max(most, widthOf(text)), 0);
 
-/** Nested fields by path. */
+/** Flattens nested values into pairs of path and value. */
 export function fieldsOf(value: Json, path: string): readonly (readonly [string, string])[] {
   if (Array.isArray(value)) {
     return value.flatMap((item: Json, i) => fieldsOf(item, `${path}[${i}]`));

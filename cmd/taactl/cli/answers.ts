@@ -1,6 +1,6 @@
 /**
- * Answers of a node as JSON: enum values in the words of the documents (`leader`, not `RAFT_ROLE_LEADER`), bytes as hex,
- * 64-bit integers as the decimal strings that they are on the wire.
+ * Converts a node's responses to JSON: enum values as the manual spells them (`leader`, not `RAFT_ROLE_LEADER`), bytes as hex, and 64-bit
+ * integers as decimal strings.
  */
 
 import type { Json } from '../../shared/output/output.js';
@@ -17,7 +17,7 @@ export function jsonOf(value: unknown, field = ''): Json {
   if (typeof value === 'object') {
     return Object.fromEntries(
       Object.entries(value)
-        // Names of a oneof that the loader adds.
+        // The loader adds these keys for oneof fields.
         .filter(([key]) => !key.startsWith('_'))
         .map(([key, item]) => [key, jsonOf(item, key)]),
     );

@@ -1,4 +1,4 @@
-/** Times as operators write and read them. */
+/** Parses and formats durations and instants for the command line. */
 
 import { readInstant } from '../../../src/files/written-instant.js';
 import { readLength } from '../../../src/files/written-length.js';

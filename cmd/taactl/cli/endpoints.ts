@@ -1,14 +1,14 @@
-/** From an address alone to all nodes: whoever answers there says its name, and where the others listen. */
+/** Discovers all nodes from one address: the node that answers reports its name and the addresses of the others. */
 
 import type { Connection, Endpoint } from '../../../src/operator/connection.js';
 import { parseHostPort } from '../../../src/wire/host-port.js';
 
 /**
- * What a node says only shows the way: each of the others must prove by its certificate that it is the node of that name.
- * @param given at least one without a name
- * @param known what was learnt before; it is asked, too, and stays while the node that answers knows no better
- * @returns every one that was given with a name, and what is learnt
- * @throws RpcError if none answers
+ * The reported addresses are only hints: each node must still prove its name with its certificate.
+ * @param given the configured endpoints, at least one of them without a name
+ * @param known endpoints discovered earlier; they are asked too, and kept unless the answer has a newer address
+ * @returns the endpoints that were given with a name, and the discovered ones
+ * @throws RpcError if no node answers
  */
 export async function learnEndpoints(
   connect: (endpoints: readonly Endpoint[]) => Connection,
@@ -23,10 +23,10 @@ export async function learnEndpoints(
   const ways = [...named, answered, ...told, ...known].filter(
     ({ address }) => parseHostPort(address) !== null,
   );
-  // The people of a subscriber are told no members.
+  // A subscriber's people do not get the list of members.
   const names = new Set([answered, ...told, ...named].map(({ node }) => node));
   return [...names].flatMap((name) => ways.find(({ node }) => node === name) ?? []);
 }
 
-/** In the place of the name of an endpoint. */
+/** The node name of an endpoint that was given as an address only. */
 export const ANY_NODE = '';

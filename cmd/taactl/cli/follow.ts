@@ -1,4 +1,4 @@
-/** Following the log of one node as it grows. */
+/** Streams the log of one node as it grows. */
 
 import type { Connection } from '../../../src/operator/connection.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -6,8 +6,8 @@ import { RpcError } from '../../../src/wire/rpc-error.js';
 const CANCELLED = 1;
 
 /**
- * Follows the first node that gives the record at which to begin: one may still be fetching old records. Ends when `signal` aborts.
- * @throws RpcError when the node ends the stream, or when none gives that record
+ * Follows the first node that has the record at `start`; a node may still be fetching old records. Ends when `signal` aborts.
+ * @throws RpcError if the node ends the stream, or if no node has that record
  */
 export async function followLog(
   connection: Connection,

@@ -1,9 +1,9 @@
-/** Options that change how a whole command runs. A command that does not have one refuses it before it does anything. */
+/** --watch and --dry-run, which change how a whole command runs. A command without such a mode refuses the option before it acts. */
 
 import type { Argv } from 'yargs';
 import { usageError } from '../../../src/operator/errors.js';
 
-/** They show a state, and do nothing else: each can be repeated. */
+/** Commands that only show a state, and so are safe to repeat. */
 export const watchable: readonly string[] = [
   ...[
     'status',
@@ -18,7 +18,7 @@ export const watchable: readonly string[] = [
   ...['service list', 'register list', 'register show', 'document list'],
 ];
 
-/** @param words of a command; arguments may follow them */
+/** @param words the words of a command, optionally followed by its arguments */
 export const isWatchable = (words: readonly string[]): boolean =>
   watchable.some((command) => `${words.join(' ')} `.startsWith(`${command} `));
 
@@ -36,13 +36,19 @@ const meantFor: Readonly<Record<string, string>> = {
   'dry-run': 'commands that give an order to the cluster',
 };
 
-/** @param said by the parser @returns the same, or better words if it is about a mode that the command does not have */
+/**
+ * @param parserMessage the parser's error message
+ * @returns that message, or a clearer one if the command does not support the mode
+ */
 export function aboutModes(said: string): string {
   const [, mode] = /^Unknown arguments?: (?:.*, )?(watch|dry-run)(?:,|$)/.exec(said) ?? [];
   return mode === undefined ? said : `--${mode} is for ${meantFor[mode]}; nothing was done`;
 }
 
-/** The parser would overlook these spellings, or read them as "no", and the order would be given. @throws CliError usage */
+/**
+ * Rejects spellings of --dry-run that the parser would ignore or read as false, so that the order would really be submitted.
+ * @throws CliError usage
+ */
 export function requirePlainDryRun(args: readonly string[]): void {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   if (args.some((arg, i) => /^--dry-?run/i.test(arg) && (arg.includes('=') || i > end)))

@@ -4,10 +4,10 @@ import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { GlobalFlags, Session } from './settings.js';
 import { needed } from '../../shared/options.js';
 
-/** Of an order. */
+/** The --reason option of an order. */
 export const reason = needed('reason for the audit log, at most 256 bytes');
 
-/** For a command whose only effects are orders (`submitOrder`) and the documents that they name (`sendAll`): both obey it. */
+/** Adds --dry-run. Use it only on commands whose sole effects are `submitOrder` and `sendDocuments`, which both honour it. */
 export const withDryRun = <Flags>(cli: Argv<Flags>) =>
   cli.option('dry-run', {
     type: 'boolean',
@@ -15,12 +15,12 @@ export const withDryRun = <Flags>(cli: Argv<Flags>) =>
     describe: 'show what would be signed and what would change; sign and send nothing',
   });
 
-/** Adds itself to a command line. */
+/** A function that registers a command with the parser. */
 export type Command = (cli: Argv<GlobalFlags>, session: Session) => unknown;
 
 /**
- * @param name with its arguments
- * @param options adds them and the options
+ * @param name the command's name with its positional arguments
+ * @param options declares the arguments and options
  */
 export const command =
   <Flags>(
@@ -35,8 +35,8 @@ export const command =
     });
 
 /**
- * @param path the name behind those of the groups around it
- * @param names of the commands, for somebody who names none
+ * @param path the group's name, preceded by the names of its parent groups
+ * @param names the list of commands to show when none is given
  */
 export const group =
   (path: string, describe: string, names: string, commands: readonly Command[]): Command =>

@@ -1,4 +1,4 @@
-/** Periods as people name them: --since and --until of everything that asks for the past. */
+/** Parses --since and --until for the commands that query the past. */
 
 import type { Argv } from 'yargs';
 import { readSpan, type WrittenSpan } from '../../../src/files/written-instant.js';
@@ -25,7 +25,7 @@ export interface PeriodFlags {
   readonly until?: string | undefined;
 }
 
-/** `to` does not belong to it. */
+/** A half-open period: `to` is excluded. */
 export interface GivenPeriod {
   readonly from: TaiNs | null;
   readonly to: TaiNs | null;
@@ -54,7 +54,7 @@ function spanOf(text: string, now: TaiNs): WrittenSpan {
   return readSpan(day === undefined ? text : `${dateOf(day, zone, now)} ${zone}`, builtinLeapTable);
 }
 
-/** The date in that zone. */
+/** The date of "today" or "yesterday" in the given zone. */
 function dateOf(day: string, zone: string, now: TaiNs): string {
   const ahead =
     readSpan('2026-01-01', builtinLeapTable).from - readSpan(`2026-01-01 ${zone}`, builtinLeapTable).from;

@@ -1,6 +1,6 @@
 /**
- * Where a command connects and as whom: flag before environment before context file. The cluster is the one that the
- * certificate names, so that nobody can be led to another cluster by a wrong address.
+ * Resolves where a command connects and as whom: flags override the environment, which overrides the context file. The cluster id comes
+ * from the certificate, so a wrong address cannot lead to another cluster.
  */
 
 import { homedir } from 'node:os';
@@ -43,30 +43,30 @@ export interface GlobalFlags {
   readonly dryRun?: boolean | undefined;
 }
 
-/** What a process gives a command; tests give their own. */
+/** The streams, environment and interrupt signal of the process; tests supply their own. */
 export interface Surroundings {
-  /** Absent: that of the process. */
+  /** Defaults to `process.stdin`. */
   readonly stdin?: NodeJS.ReadableStream;
   readonly stdout: Sink;
   readonly stderr: Sink;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** For what runs until it is interrupted: Ctrl-C ends every other command at once, wherever it waits. */
+  /** Turns Ctrl-C into a signal, for commands that run until interrupted. Any other command is ended by Ctrl-C at once. */
   readonly interrupted: () => AbortSignal;
 }
 
-/** Handed to every command. */
+/** The context that every command receives. */
 export interface Session extends Surroundings {
-  /** A command that found something sets it; 0 otherwise. */
+  /** 0 unless the command sets it to report a finding. */
   exitCode: number;
   readonly watching?: Watching;
 }
 
-/** What the runs of a command under --watch share. */
+/** State shared by the repeated runs of a command under --watch. */
 export interface Watching {
   readonly signal: AbortSignal;
-  /** Opening a key is slow by design. */
+  /** Cached, because decrypting a key is slow by design. */
   credentials?: Credentials;
-  /** The node that told them may be the one that is lost. */
+  /** Discovered endpoints, cached because the node that reported them may go down. */
   learnt?: readonly Endpoint[];
 }
 
@@ -122,7 +122,7 @@ export const warnerOf =
   (text: string): void =>
     void stderr.write(`taactl: ${text}\n`);
 
-/** A document of single values, which a person reads as they are. */
+/** Prints a flat document; the table format shows its keys and values unchanged. */
 export const printFields = (
   session: Session,
   flags: GlobalFlags,
@@ -136,7 +136,10 @@ const contextKeys = ['endpoints', 'ca', 'cert', 'key', 'passphraseFile', 'genesi
 type ContextKey = (typeof contextKeys)[number];
 type ContextValues = Partial<Record<ContextKey, string>>;
 
-/** The flags with what environment and context add. @throws CliError usage */
+/**
+ * Completes the flags from the environment and the context file.
+ * @throws CliError usage
+ */
 export function resolveFlags(flags: GlobalFlags, { environment }: Surroundings): GlobalFlags {
   const fromEnvironment = (key: string): string | undefined => {
     const value = environment[`TAACTL_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`];
@@ -152,7 +155,7 @@ export function resolveFlags(flags: GlobalFlags, { environment }: Surroundings):
   const values: Partial<Record<ContextKey, string | undefined>> = Object.fromEntries(
     contextKeys.map((key) => [key, flags[key] ?? beforeContext(key) ?? context[key]]),
   );
-  // A passphrase belongs to one key: another key has its own, or none in a laboratory.
+  // The context's passphrase belongs to the context's key. Another key has its own, or none in a laboratory.
   if (values.key !== context.key)
     values.passphraseFile = flags.passphraseFile ?? beforeContext('passphraseFile');
   return { ...flags, ...values };
@@ -208,10 +211,13 @@ function asMap(value: unknown, where: string): Readonly<Record<string, unknown>>
   throw usageError(`${where}: a map of keys is expected`);
 }
 
-/** `host:port` at which somebody can listen. */
+/** Whether the text is `host:port` with a port above zero. */
 export const isAddress = (text: string): boolean => (parseHostPort(text)?.port ?? 0) > 0;
 
-/** `name=host:port,name=host:port`; an address alone is that of any node. @throws CliError usage */
+/**
+ * Parses `name=host:port,name=host:port`; an address without a name accepts any node.
+ * @throws CliError usage
+ */
 export function parseEndpoints(text: string): readonly Endpoint[] {
   const endpoints = text.split(',').map((part) => {
     const [, node = ANY_NODE, address] = /^(?:([a-z0-9][a-z0-9._-]*)=)?([^=]+)$/.exec(part.trim()) ?? [];
@@ -240,11 +246,11 @@ export function required(flags: GlobalFlags, key: ContextKey, why: string): stri
 }
 
 interface ConnectedToEach extends Connected {
-  /** A connection to one node alone; closed with the other. */
+  /** Connects to a single node. That connection is closed together with `connection`. */
   readonly only: (endpoint: Endpoint) => Connection;
 }
 
-/** Whether a command is to ask a node with the certificate of a subscriber's person, who cannot read the whole log. */
+/** Whether the command will connect with a subscriber's certificate, which cannot read the whole log. */
 export async function asksAsSubscriber(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
   session: Session,

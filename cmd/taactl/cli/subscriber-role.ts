@@ -1,8 +1,8 @@
-/** Which commands the people of a subscriber can use. The nodes would refuse the others too, but halfway and less clearly. */
+/** The commands that a subscriber's people may use. The nodes would refuse the others too, but only halfway through and less clearly. */
 
 import { CliError, exitCodes } from '../../../src/operator/errors.js';
 
-/** Those that ask a node. What works on files alone needs no certificate. */
+/** Lists only commands that contact a node; offline commands need no certificate. */
 const usable: Readonly<Record<string, readonly string[]>> = {
   client: ['list', 'show', 'history'],
   cert: ['get'],
@@ -13,7 +13,10 @@ const usable: Readonly<Record<string, readonly string[]>> = {
   clock: ['status'],
 };
 
-/** @param words of the command, without its arguments @throws CliError denied */
+/**
+ * @param words the words of the command, without its arguments
+ * @throws CliError denied
+ */
 export function requireForSubscribers(words: readonly (string | number)[]): void {
   const [group = '', command = ''] = words.map(String);
   if (group === 'console') return;

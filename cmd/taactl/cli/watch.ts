@@ -1,4 +1,4 @@
-/** `--watch`: runs a command again and again. A terminal shows its newest answer; a pipe gets each one that differs from the last. */
+/** `--watch`: runs a command repeatedly. A terminal shows the newest output; a pipe gets each output that differs from the last. */
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -9,7 +9,7 @@ import { exitCodes } from '../../../src/operator/errors.js';
 const PAUSE_MS = 2_000;
 const CLEAR_SCREEN = '\x1b[H\x1b[J';
 
-/** Asking again would not help. */
+/** Exit codes after which a retry would not help. */
 const final: readonly number[] = [exitCodes.usage, exitCodes.denied];
 
 interface Frame {
@@ -20,19 +20,19 @@ interface Frame {
 
 type Run = (surroundings: Omit<Session, 'exitCode'>) => Promise<number>;
 
-/** @returns the exit code of the last answer */
+/** @returns the exit code of the last run */
 export async function watch(run: Run, surroundings: Surroundings, pauseMs = PAUSE_MS): Promise<number> {
   const signal = surroundings.interrupted();
-  // Every call to every node listens.
+  // Every call to every node adds a listener.
   setMaxListeners(0, signal);
   const watching: Watching = { signal };
   const { stdout, stderr } = surroundings;
   let last: Frame | null = null;
   for (;;) {
     const frame = await frameOf(run, { ...surroundings, watching });
-    // It was cut short, and says nothing of the cluster.
+    // An interrupted run says nothing about the cluster.
     if (signal.aborted) return last?.code ?? exitCodes.ok;
-    // Nodes come back, which is what one watches for. A name that was never there is a mistake.
+    // Keep watching unreachable nodes, which may come back. A failure of the first run, such as an unknown name, is a mistake.
     const isOver = final.includes(frame.code) || (last === null && frame.code === exitCodes.failed);
     if (stdout.isTTY === true && !isOver) stdout.write(screenOf(frame, stdout));
     else if (frame.out !== last?.out || frame.err !== last.err) {
@@ -56,7 +56,7 @@ async function frameOf(run: Run, surroundings: Omit<Session, 'exitCode'>): Promi
   return { code, out, err };
 }
 
-/** The time shows that it is still running. What does not fit is left out, or the beginning would scroll away. */
+/** The time in the heading shows that the watch is alive. Lines that do not fit are dropped, or the top would scroll away. */
 function screenOf({ out, err }: Frame, { rows = 0, columns = 0 }: Surroundings['stdout']): string {
   const lines = `${err}${out}`.trimEnd().split('\n');
   let room = rows === 0 || columns === 0 ? Infinity : rows - 4;

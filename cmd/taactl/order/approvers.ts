@@ -1,4 +1,4 @@
-/** What the people of a cluster must know of its `approvals` before an order is given: who is needed, and what is left open. */
+/** Fetches the cluster's people and approval rules, and warns before an order is given about who is needed and what stays open. */
 
 import { isUnconfirmed } from '../../../src/authority/approval/approvals.js';
 import type { Approvals } from '../../../src/authority/model.js';
@@ -16,7 +16,7 @@ export function warnWithoutSpare(session: Session, people: People, approvals: Ap
   );
 }
 
-/** What is to be done after a suspension that only one person signed. */
+/** The output that asks for confirmation of a suspension that only one person signed. */
 export async function toConfirm(
   connection: Connection,
   order: PersonOrder,

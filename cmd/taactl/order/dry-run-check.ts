@@ -1,4 +1,4 @@
-/** Asks a node whether the cluster would refuse an order, so that its author learns it, and not the approver days later. */
+/** Asks a node whether the cluster would refuse an order, so that its author finds out now instead of the approver days later. */
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Connection } from '../../../src/operator/connection.js';
@@ -13,7 +13,7 @@ export function requireAccepted(check: Check | null): void {
   if (refusal !== null) throw new RpcError('COMMAND_REFUSED', refusal);
 }
 
-/** Waiting only makes these worse. Any other cause may be gone by the time of the approval, for example through an earlier order. */
+/** Refusals that waiting cannot cure. Any other cause may be gone by the time of the approval, for example through an earlier order. */
 const finalRefusals = ['NOTICE_TOO_SHORT', 'PERIOD_NOT_ALLOWED'];
 
 /**

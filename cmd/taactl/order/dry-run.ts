@@ -16,10 +16,10 @@ import { checkOrder } from '../../../src/operator/orders/acceptance.js';
 
 export interface Planned {
   readonly order: Order;
-  /** The command goes on if the key was reported before. */
+  /** True if the command continues when the key was reported before. */
   readonly isRepeatable?: boolean;
   readonly details?: Details | null;
-  /** What the command says once the order has taken effect. */
+  /** The fields that the command prints once the order has taken effect. */
   readonly says?: Fields;
 }
 
@@ -39,7 +39,7 @@ export async function printPlanned(
   const [first] = planned;
   const check =
     first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
-  // `key compromise` can be repeated after an interruption, and then passes over what was reported before.
+  // `key compromise` can be repeated after an interruption, and then skips what was reported before.
   if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
   const orders = seen.map(({ command, statement, attached, changes, signatures }) => ({
     command,

@@ -1,4 +1,4 @@
-/** Which nodes have not carried out an order yet. It is committed, and they will; until then they act as before. */
+/** Finds the nodes that have not applied a committed order yet, and so still act as before it. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../../src/operator/connection.js';
@@ -13,7 +13,10 @@ const notAsked = (answers: readonly StatusAnswer[]): readonly string[] =>
     .filter(({ node, inForce }) => inForce && answers.every((answer) => answer.node !== node))
     .map(({ node }) => `${node} (not among the endpoints)`);
 
-/** @param raftIndex of the order @returns also the endpoints that do not answer */
+/**
+ * @param raftIndex the Raft index of the order
+ * @returns the lagging nodes, including those that do not answer
+ */
 export async function lateNodes(connection: Connection, raftIndex: number): Promise<readonly string[]> {
   const deadline = performance.now() + PATIENCE_MS;
   for (;;) {

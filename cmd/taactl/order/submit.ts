@@ -14,11 +14,11 @@ import { requireVersion } from '../../../src/operator/answers.js';
 type Fields = readonly (readonly [name: string, value: string])[];
 
 /**
- * @param given the order, or a function that makes it from the present state of the cluster
- * @param details the detached body that the order names; a function is asked once the order is made
- * @param says fields to show besides the place in the log, once the order has taken effect; a function may look at the cluster before
- *   the order is signed, and refuse it
- * @param made what its record made, once it took effect
+ * @param given the order, or a function that builds it from the present state of the cluster
+ * @param details the detached body that the order names; a function is called after the order is built
+ * @param extraFields shown once the order has taken effect; a function runs before signing, and may inspect the cluster and refuse the
+ * order
+ * @param fetchResults reads what the order's record created, once it has taken effect
  */
 export async function submitOrder(
   flags: GlobalFlags,
@@ -66,7 +66,7 @@ export async function submitOrder(
   });
 }
 
-/** In the place of signing, under --dry-run. */
+/** Runs instead of signing under --dry-run. */
 export const rehearse: typeof printPlanned = async (...given) =>
   (await import('./dry-run.js')).printPlanned(...given);
 
@@ -74,7 +74,7 @@ export const rehearse: typeof printPlanned = async (...given) =>
 export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (...given) =>
   (await import('./dry-run-check.js')).checkBeforeProposing(...given);
 
-/** The same order with the id of the device, which the person may have named otherwise. */
+/** The same order with the device's id in place of a name or prefix. */
 async function onDevice(connected: Connected, order: Order): Promise<Order> {
   if (!('device' in order) || isDeviceId(order.device)) return order;
   return { ...order, device: (await deviceNamed(connected, order.device)).device };

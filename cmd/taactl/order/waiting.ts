@@ -1,4 +1,4 @@
-/** What the answer to an order says if the order still needs signatures. */
+/** The output for an order that still needs signatures. */
 
 import type { Committed } from '../../../src/operator/ordering.js';
 import type { Json } from '../../shared/output/output.js';

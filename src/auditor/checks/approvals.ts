@@ -1,6 +1,6 @@
 /**
- * Whether each order in the log had the signatures that the policy of that moment asked for. An order that needed more than one is on
- * record as proposed; votes follow; and the record of the order itself names the proposal.
+ * Checks that each order in the log had the signatures that the policy then in force required. An order that needs several signatures is
+ * first recorded as a proposal; the votes follow, and the record of the order itself refers to the proposal.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -24,23 +24,23 @@ import { commonOf, fieldsOf } from '../../authority/records/index.js';
 interface Proposal {
   readonly digest: Uint8Array;
   readonly signer: string;
-  /** Null while its statement, which is kept beside the log, has not been read. */
+  /** Null if the order's statement is a detached body, which has not been read yet. */
   readonly order: Order | null;
   readonly time: bigint;
   readonly until: bigint;
   readonly approvedBy: readonly string[];
-  /** Another order ended it. The next records must say so. */
+  /** True if another order has cancelled this proposal. The following records must record that. */
   readonly isOvertaken: boolean;
-  /** The log entry with its last vote; null while it waits. */
+  /** Index of the log entry that ended the proposal; null while it is pending. */
   readonly ended: CborValue | null;
 }
 
-/** What counted when a record was made. */
+/** The people, approval rules and proposal that applied when a record was made. */
 export interface Moment {
   readonly people: People;
   /** Null before state machine version 6, and while one signature is enough for everything. */
   readonly approvals: Approvals | null;
-  /** The proposal that the record names, as it stood; null if there is none. */
+  /** The state of the proposal that the record refers to; null if there is none. */
   readonly proposal: Proposal | null;
 }
 
@@ -53,7 +53,10 @@ export class ApprovalsInLog {
     return { people, approvals, proposal };
   }
 
-  /** @param order null if the statement is kept beside the log @returns what is wrong with the proposal, or null */
+  /**
+   * @param order null if the statement is a detached body
+   * @returns what is wrong with the proposal, or null
+   */
   propose(leaf: LeafIndex, record: CborMap, order: Order | null): string | null {
     const { waiting: digest, signer, time, until } = fieldsOf('orderProposed', record);
     if (digest === undefined || signer === undefined || time === undefined || until === undefined)
@@ -72,7 +75,7 @@ export class ApprovalsInLog {
     return null;
   }
 
-  /** A vote whose signature was checked. @returns what is wrong with it, or null */
+  /** Counts a vote whose signature has been verified. @returns what is wrong with the vote, or null */
   vote(record: CborMap, by: Person, vote: Vote, waiting: Uint8Array, moment: Moment): string | null {
     const { proposal, people } = moment;
     const leaf = commonOf(record).proposal;
@@ -95,7 +98,7 @@ export class ApprovalsInLog {
     return null;
   }
 
-  /** An order took effect: those that it ends wait no more. */
+  /** Marks the pending proposals that are cancelled by an order that has taken effect. */
   follow(order: Order): void {
     for (const [leaf, proposal] of this.#proposals)
       if (
@@ -105,13 +108,13 @@ export class ApprovalsInLog {
         this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
 
-  /** A recovery ends every order that waits. */
+  /** A recovery cancels every pending proposal. */
   overtakeAll(): void {
     for (const [leaf, proposal] of this.#proposals)
       if (proposal.ended === null) this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
 
-  /** @returns what is wrong with the record that an order ended without effect, or null */
+  /** Checks the record of a proposal that ended without effect. @returns what is wrong with it, or null */
   lapse(record: CborMap, { proposal }: Moment): string | null {
     const leaf = commonOf(record).proposal;
     const { time } = commonOf(record);
@@ -132,7 +135,7 @@ export function faultOfSignatures(
   signer: string,
   { people, approvals, proposal }: Moment,
 ): string | null {
-  // A vote names the proposal, too, and needs no other signature.
+  // A vote also refers to the proposal, but needs no further signature itself.
   const hasWaited = commonOf(record).has('proposal') && !('waiting' in order);
   const question = questionOf(order, people, approvals ?? {}, hasWaited);
   const needed = signaturesNeeded(question, people, signer);
@@ -151,7 +154,7 @@ export function faultOfSignatures(
   return null;
 }
 
-/** A statement that is kept beside the log is that of a registration. */
+/** A null order is a registration: only its statement is a detached body. */
 const questionAbout = (order: Order | null, { people, approvals }: Moment): Question =>
   order === null
     ? { approval: approvals?.routine ?? ALONE, about: null }

@@ -1,4 +1,4 @@
-/** The thread in which ./checkpoints-ahead.ts has the signatures of checkpoints verified. */
+/** The worker thread that verifies checkpoint signatures for `CheckpointPrefetcher`. */
 
 import { parentPort } from 'node:worker_threads';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';

@@ -1,9 +1,9 @@
 /**
- * The published checkpoints of a ledger, their signatures verified ahead. While little happens there is one for nearly every
- * record, each with four signatures or more: they take most of the time of an audit. So a thread of its own verifies those of
- * the next batch while the main thread looks at the records of this one.
+ * Reads the published checkpoints of a ledger and verifies their signatures in advance. A quiet cluster publishes a checkpoint with four or
+ * more signatures for nearly every record, and these dominate the verification time. So a worker thread verifies the next batch while the
+ * main thread checks the records of the current one.
  *
- * Only valid signatures are remembered, each until it is asked about. Everything else is left to the ordinary verifier.
+ * Only valid signatures are cached, each until it is first looked up. Everything else goes to the ordinary verifier.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -14,7 +14,7 @@ import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
 import type { CheckpointBatch } from './checkpoint-worker.js';
 import { nameOfQuestion, type SignatureQuestion } from '../../base/known-signatures.js';
 
-/** Checkpoints in a batch: about as many as a bundle of records has. */
+/** Checkpoints per batch: about the number of records in a bundle. */
 const BATCH = 256;
 
 type Done = Parameters<LedgerStore['readCheckpoint']>[1];
@@ -22,7 +22,7 @@ type Answer = Parameters<Done>;
 
 interface Batch {
   readonly answers: Answer[];
-  /** Size from which the next batch is read; null at the end. */
+  /** The tree size from which the next batch is read; null after the last batch. */
   readonly next: number | null;
 }
 
@@ -30,19 +30,19 @@ export class CheckpointsAhead implements SignatureVerifier {
   readonly #store: Pick<LedgerStore, 'readCheckpoint'>;
   readonly #policyAt: (size: number) => CheckpointPolicy;
   readonly #valid = new Set<string>();
-  /** Started with the second batch: a short log is verified sooner without it. */
+  /** Started only for the second batch, because a short log is verified faster without a worker. */
   #worker: Worker | null = null;
   #verified: (valid: readonly string[]) => void = () => undefined;
   #present: Batch | null = null;
   #coming: Promise<Batch> | null = null;
 
-  /** @param policyAt whose signatures a checkpoint of this size needs, as far as that is known by now */
+  /** @param policyAt the signature policy for a checkpoint of this size, as far as it is known yet */
   constructor(store: Pick<LedgerStore, 'readCheckpoint'>, policyAt: (size: number) => CheckpointPolicy) {
     this.#store = store;
     this.#policyAt = policyAt;
   }
 
-  /** As that of the store, for one reader who asks for all of them, the smallest first. */
+  /** Like `LedgerStore.readCheckpoint`, but only for a single reader that requests all checkpoints in ascending order. */
   readCheckpoint(size: number, done: Done): void {
     void this.#answer(size).then((answer) => done(...answer));
   }
@@ -101,7 +101,7 @@ export class CheckpointsAhead implements SignatureVerifier {
   #start(): Worker {
     const worker = new Worker(new URL('checkpoint-worker.js', import.meta.url));
     worker.on('message', (valid: readonly string[]) => this.#verified(valid));
-    // It ends then, and the ordinary verifier does the work.
+    // After an error the worker exits, and the ordinary verifier takes over.
     worker.on('error', () => undefined);
     worker.on('exit', () => {
       this.#worker = null;

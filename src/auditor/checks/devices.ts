@@ -1,6 +1,6 @@
 /**
- * The keys of the audited devices according to the log, followed leaf by leaf: what a device measured or acknowledged must be
- * signed with a key that it had at that time. So a node's stolen keys are not enough to speak for a device.
+ * Tracks the keys of the audited devices through the log. A device's readings and acknowledgements must be signed with a key that it had at
+ * the time, so a node's stolen keys are not enough to impersonate a device.
  */
 
 import { readFacts } from '../../authority/audits/measurement-facts.js';

@@ -1,6 +1,6 @@
 /**
- * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that the records before it give.
- * What people entered or stated about a key must agree with the causes in the log.
+ * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that follow from the records
+ * before it. What people entered or stated about a key must agree with the causes in the log.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -26,7 +26,7 @@ export interface LeafFault {
   readonly detail: string;
 }
 
-/** A root record, and what the log gives at its place. The salts are in its detached body, which is read later. */
+/** A `doubtRoot` record with the doubts and devices expected at its position. The salts are in its detached body, which is read later. */
 interface ExpectedTree {
   readonly leaf: LeafIndex;
   readonly record: DoubtRootRecord;
@@ -97,12 +97,12 @@ export class DoubtChecks {
   }
 
   /**
-   * After all records and bodies: where the doubts in the state differ from their causes in the log. A difference that a later order has
-   * put right, or that people have signed as a correction, is no fault any more.
+   * Reports where the recorded doubts differ from their causes in the log. Call it after all records and bodies. A difference that a later
+   * order has fixed, or that people have signed as a correction, is not reported.
    */
   faults(): readonly LeafFault[] {
     const known = this.#found.recorded;
-    // A missing body is reported as such.
+    // A missing body is reported elsewhere.
     if (known === null || this.#found.unreadUnits().length > 0) return [];
     const derived = this.#found.derived();
     const standing = known.doubts.filter(({ amendment }) => amendment === null);

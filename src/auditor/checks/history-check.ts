@@ -1,4 +1,7 @@
-/** Compares the history that a node kept beside its ledger with what the leaves say. It is no evidence, but people are answered from it. */
+/**
+ * Compares the history files that a node keeps beside its ledger with the leaves. The history is not evidence, but queries are answered
+ * from it.
+ */
 
 import { join } from 'node:path';
 import { GrowingStretch, STRETCH } from '../../history/stretch.js';
@@ -9,17 +12,20 @@ export class HistoryCheck {
   readonly #files: StretchFiles;
   readonly #length: number;
   readonly #numbers: ReadonlySet<number>;
-  /** Null: no file is about these leaves. */
+  /** Null if the current segment has no file. */
   #growing: GrowingStretch | null = null;
 
-  /** @param length of a stretch @throws errors of the file system */
+  /**
+   * @param length leaves per segment
+   * @throws errors of the file system
+   */
   constructor(dataDirectory: string, length = STRETCH) {
     this.#length = length;
     this.#files = new StretchFiles(historyIn(dataDirectory), length);
     this.#numbers = new Set(this.#files.numbers());
   }
 
-  /** Leaves come one after the other, from the first on. @returns what is wrong with the file that ends here */
+  /** Takes every leaf in order, from the first. @returns what is wrong with the segment file that ends at this leaf, or null */
   take(index: number, leaf: Uint8Array): AuditFinding | null {
     const number = Math.floor(index / this.#length);
     if (index % this.#length === 0)

@@ -1,6 +1,6 @@
 /**
- * Interruptions of the service, according to the log. They stop devices without a stop order for each, and release them: only while one
- * that somebody ordered is in force, or when it ends.
+ * Checks the service interruptions in the log. An interruption stops and releases devices without a signed order for each. A stop is valid
+ * only while an ordered interruption is in force, and a release only when it ends.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -17,7 +17,7 @@ interface Ordered {
   readonly endedBy?: unknown;
 }
 
-/** Of a record that follows from an interruption alone. */
+/** The result for a record that follows from an interruption and has no order of its own. */
 interface Judged {
   readonly fault: string | null;
 }
@@ -27,12 +27,12 @@ const following: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
 export class ServiceInLog {
   readonly #ordered = new Map<number, Ordered>();
   readonly #subscribers = new Map<unknown, unknown>();
-  /** Devices that an interruption stopped, and no person since. */
+  /** Devices that an interruption stopped, and that no person has stopped or released since. */
   readonly #stopped = new Set<unknown>();
-  /** What the last order called off or ended. */
+  /** The interruption that the last `serviceResumed` order cancelled or ended. */
   #resumed: unknown = null;
 
-  /** @returns null for a record that has to rest on an order of its own, or says nothing about this */
+  /** @returns null if the record needs a signed order of its own, or is unrelated to interruptions */
   follow(leaf: LeafIndex, type: string, record: CborMap): Judged | null {
     if (type === 'registration')
       this.#subscribers.set(commonOf(record).raw('device'), fieldsOf(type, record).raw('subscriber'));
@@ -41,7 +41,7 @@ export class ServiceInLog {
     if (type === 'interruption') return { fault: this.#change(record) };
     if (!following.has(type)) return null;
     if (fieldsOf('stopOrder', record).has('service')) return { fault: this.#judge(type, record) };
-    // A stop that is only dated back leaves the device as it stands.
+    // A record that only backdates a stop does not change the device's state.
     if (!fieldsOf('stopOrder', record).has('extends')) this.#stopped.delete(commonOf(record).raw('device'));
     return null;
   }

@@ -1,6 +1,6 @@
 /**
- * With which certificate each node signed according to the log, followed leaf by leaf: from the entry on that gives it a new issuing key, the
- * old one signs nothing more, and a compromised one signs nothing at all.
+ * Tracks each node's issuing certificate through the log. Once an entry gives a node a new issuing key, the old key may sign nothing more.
+ * Nor may a key that was reported as compromised.
  */
 
 import { keyDigest } from '../../authority/members/revoked-keys.js';
@@ -11,7 +11,7 @@ import { memberOf, type Membership } from '../../verify/members/membership.js';
 import { fieldsOf } from '../../authority/records/index.js';
 
 export class IssuersInLog {
-  /** By node: the certificate that it got since it became a member. */
+  /** The newest renewed certificate of each node. */
   readonly #renewed = new Map<string, Uint8Array>();
   /** By the hexadecimal SHA-256 of the key. */
   readonly #compromised = new Set<string>();
@@ -26,7 +26,7 @@ export class IssuersInLog {
     if (spki !== undefined) this.#compromised.add(keyDigest(spki));
   }
 
-  /** @returns why this node could not sign a certificate like this now, or null */
+  /** @returns why the node may not sign with this certificate at this point of the log, or null */
   faultOf(node: string, signer: Certificate, membership: Membership): string | null {
     const own = this.#renewed.get(node) ?? memberOf(membership, node)?.issuingCertificate;
     if (own === undefined) return `${node}, which signed the certificate, was no member`;

@@ -1,6 +1,6 @@
 /**
- * Checkpoints that an auditor kept earlier. They are the only protection against an older state and against a fork that
- * is signed as well: however consistent a log is in itself, it must still contain their trees.
+ * Checkpoints that an auditor kept from earlier verifications. They are the only protection against a rollback or a validly signed fork:
+ * however consistent a log is in itself, it must also contain their trees.
  */
 
 import type { TreeEdge } from '../../audit/tree.js';
@@ -12,7 +12,7 @@ import { damage, gap, otherRoot, type AuditFinding } from '../audit-report.js';
 import type { RecordChecks } from './record-checks.js';
 
 export interface KeptCheckpoint {
-  /** For findings: the file. */
+  /** The file name, shown in findings. */
   readonly name: string;
   readonly note: Uint8Array;
 }
@@ -38,8 +38,8 @@ export class KeptCheckpoints {
 
   /**
    * To be called after all leaves.
-   * @param members whose signatures publish a checkpoint of a size, and those of all memberships
-   * @param beyond the finding for one that covers more than the verified tree of `size` leaves
+   * @param members the signature policy for each tree size, and the policies of all memberships
+   * @param beyond makes the finding for a checkpoint that covers more than the `size` verified leaves
    */
   findings(
     size: TreeSize,
@@ -50,11 +50,11 @@ export class KeptCheckpoints {
       const verdict = verifyCheckpoint(kept.note, members.policyAt(kept.size), nodeVerifier);
       const isBeyond = kept.size > size;
       const root = this.#roots.get(kept.size);
-      // A log that ends before a change of members, or lacks it, does not say who signs after it.
+      // A log that lacks a membership change cannot tell whose signatures are valid after that change.
       const isOfLaterMembers =
         root === undefined && !verdict.ok && verdict.reasons.includes('otherMembership');
       if (!verdict.ok && !isOfLaterMembers) {
-        // If records were lost and replaced, this checkpoint is the proof, whoever the members at that size are now.
+        // If records were lost and replaced, this checkpoint proves it, even if the log now has other members at that size.
         const isOfOthers = members.policies.some(
           (policy) => verifyCheckpoint(kept.note, policy, nodeVerifier).ok,
         );

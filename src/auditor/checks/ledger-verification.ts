@@ -1,10 +1,10 @@
 /**
- * Verifies a stored ledger from its bytes and a trust policy alone. Every leaf is hashed into a new tree, and
- * everything that makes a claim about the tree is compared with it on the way: tiles, the image, published checkpoints,
- * the witness state, and heads that the caller knows from elsewhere. One pass in order, bounded memory.
+ * Verifies a stored ledger using only its bytes and a trust policy. Every leaf is hashed into a new tree, which is compared on the way with
+ * the tiles, the ledger image, published checkpoints, the witness state, and heads that the caller knows from elsewhere. It makes one
+ * ordered pass with bounded memory.
  *
- * Full bundles may reach beyond the image, which is written less often. A tree that ends before a checkpoint or the
- * witness state is *incomplete*, not damaged: a running node replays the rest from its consensus log.
+ * Full bundles may reach beyond the image, which is written less often. A tree that ends before a checkpoint or the witness state is
+ * *incomplete*, not damaged: a running node replays the rest from its consensus log.
  */
 
 import { equalBytes } from '../../base/bytes.js';
@@ -19,24 +19,24 @@ import { FullTile, TreeEdge } from '../../audit/tree.js';
 import type { LeafIndex, TreeHead, TreeSize } from '../../audit/types.js';
 
 export type LedgerFindingCode =
-  /** Bytes are not what the tree says. */
+  /** The stored bytes do not match the tree. */
   | 'imageDamaged'
   | 'bundleDamaged'
   | 'tileDamaged'
-  /** The store names it and does not hold it. */
+  /** The tree needs a bundle or tile that the store does not hold. */
   | 'bundleMissing'
   | 'tileMissing'
-  /** The store failed to read it. */
+  /** A read from the store failed. */
   | 'unreadable'
-  /** A stored checkpoint is not one of this log, or not signed as the policy demands. */
+  /** A stored checkpoint belongs to another log, or lacks the signatures that the policy requires. */
   | 'checkpointInvalid'
-  /** Signed for another tree than this. */
+  /** The head's root differs from the computed root at that size. */
   | 'checkpointMismatch'
   | 'witnessMismatch'
   | 'headMismatch'
   /** `inspect` refused a leaf. */
   | 'leafRefused'
-  /** Signed for more than the store holds: replay the consensus log, or verify a stopped node. */
+  /** The head covers more leaves than the store holds: replay the consensus log, or verify a stopped node. */
   | 'behindCheckpoint'
   | 'behindWitness'
   | 'behindHead';
@@ -45,7 +45,7 @@ const INCOMPLETE: readonly LedgerFindingCode[] = ['behindCheckpoint', 'behindWit
 
 export interface LedgerFinding {
   readonly code: LedgerFindingCode;
-  /** What it is about: a path of tlog-tiles, or a name with a size. */
+  /** The location: a tlog-tiles path, or a name with a tree size. */
   readonly where: string;
   readonly detail: string;
 }
@@ -59,7 +59,7 @@ export interface LedgerExpectations {
   readonly heads?: readonly TreeHead[];
   /** Called for every readable leaf in order. Returns why the leaf is refused, or null. */
   readonly inspect?: (index: LeafIndex, leaf: Uint8Array) => string | null;
-  /** The node was still fetching old records: what is missing is no finding. */
+  /** True if the node was still fetching old records; missing data is then not reported. */
   readonly isBeingFilled?: boolean;
 }
 
@@ -70,7 +70,7 @@ export interface LedgerReport {
   /** Verified checkpoints, and the size of the newest. */
   readonly checkpoints: number;
   readonly published: TreeSize;
-  /** The first 1,000 of them. */
+  /** At most the first 1,000 findings. */
   readonly findings: readonly LedgerFinding[];
 }
 
@@ -78,13 +78,13 @@ type VerifiedStore = Pick<LedgerStore, 'loadImage' | 'readBundle' | 'readTile' |
 
 const MAX_FINDINGS = 1000;
 
-/** Reads and verifies everything. Gives a report even if nothing could be read. */
+/** Reads and verifies the whole ledger. Returns a report even if nothing could be read. */
 export const verifyLedger = (store: VerifiedStore, expectations: LedgerExpectations): Promise<LedgerReport> =>
   new LedgerVerification(store, expectations).run();
 
 /** A head that the tree must pass through. */
 interface Target extends TreeHead {
-  /** Of a checkpoint. Verified after the leaves before it, because they say who may sign it. */
+  /** The signed note, if the head is a checkpoint. It is verified after the preceding leaves, which determine who may sign it. */
   readonly note?: Uint8Array;
   readonly mismatch: LedgerFindingCode;
   readonly behind: LedgerFindingCode;
@@ -108,13 +108,12 @@ class LedgerVerification {
   readonly #expect: LedgerExpectations;
   readonly #edge = new TreeEdge();
   #image: LedgerImage | null = null;
-  /** Smallest size last. */
+  /** Sorted by descending size. */
   #targets: Target[] = [];
   /** Checkpoints up to this size have become targets. */
   #checkpointsUpTo: TreeSize = 0;
   #checkpoints = 0;
   #published: TreeSize = 0;
-  /** No leaf was missing so far. */
   #isWhole = true;
   readonly #findings: LedgerFinding[] = [];
   /** Tiles that the appended leaves completed, to be compared with the stored ones. */
@@ -169,7 +168,7 @@ class LedgerVerification {
     return true;
   }
 
-  /** What to continue with: the leaves, or the hashes of the tile where leaves are missing or wrong. */
+  /** Chooses the hashes to continue with: those of the leaves, or those in the tile if leaves are missing or wrong. */
   #believed(
     index: number,
     leaves: readonly Uint8Array[] | null,
@@ -185,15 +184,14 @@ class LedgerVerification {
     if (stored === null || tile === null) return { hashes: computed, leaves };
     const isSame = computed.map((hash, i) => equalBytes(hash, tile[i] as Uint8Array));
     const wrong = isSame.indexOf(false);
-    // Either the bundle or the tile was altered, and the tile above tells which. A wrong tile is reported later, by
-    // `#compareTile`.
+    // Either the bundle or the tile was altered, and the parent tile shows which. A wrong tile is reported later, by `#compareTile`.
     if (wrong === -1 || root === null || !equalBytes(FullTile.build(stored).root, root))
       return { hashes: computed, leaves };
     this.#find('bundleDamaged', path, `leaf ${index * TILE_WIDTH + wrong} is not the one in the tree`);
     return { hashes: tile, leaves: leaves.map((leaf, i) => (isSame[i] === true ? leaf : null)) };
   }
 
-  /** The root that the level above holds for a level-0 tile. Unverified: it only decides between bundle and tile. */
+  /** The root of a level-0 tile according to level 1. It is unverified, and used only to decide between bundle and tile. */
   async #expectedRoot(index: number): Promise<Uint8Array | null> {
     const above = Math.floor(index / TILE_WIDTH);
     const position = index % TILE_WIDTH;
@@ -284,7 +282,7 @@ class LedgerVerification {
       return;
     }
     const { reasons } = verdict;
-    // A missing leaf may have changed who signs.
+    // A missing leaf may have changed the membership.
     const mayBeOfOthers =
       (isBeyond && reasons.includes('otherMembership')) ||
       (!this.#isWhole && !reasons.includes('badSignature'));
@@ -302,7 +300,7 @@ class LedgerVerification {
       if (target === undefined || target.size > this.#edge.size) return;
       this.#targets.pop();
       this.#verifyNote(target);
-      // Found too late, because the checkpoint before it was unreadable: the tree has grown past its size.
+      // A target is found too late if the checkpoint before it was unreadable: the tree has then grown past its size.
       const isHere = target.size === this.#edge.size;
       if (isHere && equalBytes(target.root, this.#edge.root())) continue;
       this.#find(
@@ -319,7 +317,7 @@ class LedgerVerification {
     return this.#read(tilePath(level, index), (done) => this.#store.readTile(level, index, done));
   }
 
-  /** Null where the store holds nothing, or fails. */
+  /** Returns null if the value is absent or the read fails. A failure becomes a finding. */
   #read<T>(
     where: string,
     read: (done: (error: Error | null, value?: T | null) => void) => void,

@@ -1,8 +1,7 @@
 /**
- * The members and people of a cluster according to its log, followed leaf by leaf from the genesis: every change needs an
- * order signed by a person who could give it at that time, every attestation enough signatures, and a recovery the keys
- * of enough members. This tells whose
- * signatures publish a checkpoint of any size.
+ * Tracks the members and people of a cluster through its log, from the genesis on, and so determines whose signatures a checkpoint of any
+ * size needs. Every change needs an order signed by a person who was authorised at the time, every attestation needs enough signatures, and
+ * a recovery needs the keys of enough members.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -26,18 +25,18 @@ import type { MemberSignature } from '../../verify/members/recovery.js';
 import { signedOrderIn } from './orders.js';
 import { fieldsOf } from '../../authority/records/index.js';
 
-/** From trees of more than `above` leaves on. */
+/** A signature policy that applies to trees of more than `above` leaves. */
 interface Period {
   readonly above: LeafIndex;
   readonly policy: CheckpointPolicy;
 }
 
-/** An order about members. It may come into force long after it was recorded. */
+/** A membership order. It may come into force long after it was recorded. */
 interface RecordedOrder {
   readonly order: SignedOrder;
   /** For a recovery, the signatures of the members who allowed it; otherwise null. */
   readonly allowed: readonly MemberSignature[] | null;
-  /** At the time of the order: its signer may have another key when it comes into force. */
+  /** The people at the time of the order: its signer may have another key by the time it comes into force. */
   readonly people: People;
 }
 
@@ -58,28 +57,28 @@ export class MembersInLog {
     this.#periods = [{ above: -1, policy: policyOfMembership(this.#membership) }];
   }
 
-  /** Whose signatures publish a checkpoint of this size, according to the leaves inspected so far. */
+  /** The signature policy for a checkpoint of this size, according to the leaves inspected so far. */
   policyAt(size: number): CheckpointPolicy {
     const period = this.#periods.findLast(({ above }) => above < size) ?? this.#periods[0];
     return (period as Period).policy;
   }
 
-  /** One for each membership whose signatures published checkpoints. */
+  /** The signature policies of all memberships so far. */
   get policies(): readonly CheckpointPolicy[] {
     return this.#periods.map(({ policy }) => policy);
   }
 
-  /** Whose signatures publish a checkpoint of the leaves inspected so far. */
+  /** The signature policy for a checkpoint of the leaves inspected so far. */
   get #policy(): CheckpointPolicy {
     return (this.#periods.at(-1) as Period).policy;
   }
 
-  /** After the leaves inspected so far. */
+  /** The people after the leaves inspected so far. */
   get people(): People {
     return this.#people;
   }
 
-  /** In force after the leaves inspected so far. */
+  /** The membership in force after the leaves inspected so far. */
   get membership(): Membership {
     return this.#membership;
   }
@@ -114,7 +113,7 @@ export class MembersInLog {
       return 'an order about people was not signed by a person who could give it';
     const made = appointedBy(order, this.#people, by, this.#clusterId);
     if (!made.ok) return `an order about people is not valid: ${made.detail}`;
-    // Whether the log says so rightly is checked in ./approvals.ts.
+    // ./approvals.ts checks that this flag is correct.
     const fields = fieldsOf('person', record);
     const { name } = fields;
     const isDoubtful = fields.unconfirmed === true && name !== undefined;
@@ -164,7 +163,7 @@ export class MembersInLog {
     }
     if (made.recovery === null && !this.#isAttested)
       return 'members changed before their last change was attested';
-    // The lost members sign nothing any more: the keys that allowed the recovery take the place of their signatures.
+    // Lost members cannot sign any more, so the signatures that allowed the recovery replace theirs.
     const before = made.recovery === null ? this.#policy : null;
     if (made.recovery !== null) this.#recoveries.push(made.recovery);
     this.#isAttested = false;

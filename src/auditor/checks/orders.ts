@@ -1,7 +1,7 @@
 /**
- * What people ordered, according to the log: each such record carries a statement, signed by a person who could give the order at
- * that time, and agrees with it. So stolen keys of nodes are not enough to order anything, even where the log is trimmed and cannot be
- * replayed. What orders about members and people lead to is checked in ./members.ts.
+ * Checks the orders in the log. Each order record must carry a statement signed by a person who was authorised at the time, and must agree
+ * with that statement. So stolen node keys are not enough to give an order, even if the log is trimmed and cannot be replayed. The effects
+ * of orders about members and people are checked in ./members.ts.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -59,7 +59,10 @@ export class OrdersInLog {
     this.#policy = policyOfGenesis(policy, lab);
   }
 
-  /** @param people before this record @returns what is wrong with it, or null */
+  /**
+   * @param people as they were before this record
+   * @returns what is wrong with the record, or null
+   */
   inspect(leaf: LeafIndex, type: string, record: CborMap, people: People): string | null {
     const isOfService = this.#service.follow(leaf, type, record);
     if (isOfService !== null) return isOfService.fault;
@@ -86,7 +89,10 @@ export class OrdersInLog {
     return faultOfProposal(record, said) ?? this.#approvals.propose(leaf, record, said.order);
   }
 
-  /** One order refuses a stolen key for every device that has it. Its first record holds the order, and these follow at once. */
+  /**
+   * One order blocks a stolen key for every device that has it. The first record holds the order; those for the other devices follow
+   * immediately.
+   */
   #sameKeyElsewhere(record: CborMap): string | null {
     const first = this.#lastKey;
     const fields = fieldsOf('credential', record);
@@ -120,7 +126,7 @@ export class OrdersInLog {
     return detail === null ? null : { leaf, detail };
   }
 
-  /** The order that a record carries, if somebody signed it who could give it then; otherwise what is wrong. */
+  /** Returns the record's order if it was signed by a person who was authorised at the time; otherwise a description of the fault. */
   #signedIn(
     type: string,
     record: CborMap,
@@ -181,7 +187,7 @@ export class OrdersInLog {
   #spend(type: string, statement: Uint8Array, expires: bigint, record: CborMap): string | null {
     if (!wasInTime(type, expires, record)) return `the ${type} rests on an order that had expired`;
     const digest = hexOf(sha256(statement));
-    // A node had carried the order out before it was committed, and says so afterwards.
+    // A node may record afterwards that it carried out a stop order before the order was committed.
     const isDatedBack =
       type === 'stopOrder' && fieldsOf(type, record).has('extends') && fieldsOf(type, record).has('happened');
     if (this.#spent.has(digest) && !isDatedBack)
@@ -191,13 +197,13 @@ export class OrdersInLog {
   }
 }
 
-/** An order with who signed it, and the bytes that were signed. */
+/** An order with its signer and the signed bytes. */
 interface SignedStatement extends OrderStatement {
   readonly signer: Person;
   readonly statement: Uint8Array;
 }
 
-/** @param said the order that was proposed, or why nobody could propose it */
+/** @param said the proposed order, or the reason why it is invalid */
 function faultOfProposal(record: CborMap, said: SignedStatement | string): string | null {
   if (typeof said === 'string') return said;
   const { order, statement, signer, expires } = said;
@@ -217,11 +223,11 @@ function wasInTime(type: string, expires: bigint, record: CborMap): boolean {
   return earliest !== undefined && earliest < expires && time < expires + MAX_LIFE;
 }
 
-/** Whoever was suspended by one signature where more are asked still votes. */
+/** A person who was suspended by one signature, where the policy requires more, may still vote. */
 const maySign = ({ suspended, unconfirmed }: Person, type: string): boolean =>
   !suspended || (unconfirmed === true && type === 'orderVote');
 
-/** The signed order that a record carries, or null. @param statement if it is a detached body */
+/** The signed order that a record carries, or null. @param statement given if the statement is a detached body */
 export function signedOrderIn(record: CborMap, statement = commonOf(record).statement): SignedOrder | null {
   const { signature, signer, algorithm } = commonOf(record);
   if (statement === undefined || signature === undefined || signer === undefined || algorithm === undefined)
@@ -229,6 +235,6 @@ export function signedOrderIn(record: CborMap, statement = commonOf(record).stat
   return { statement, signature, signer, algorithm };
 }
 
-/** Undefined: the field is absent. */
+/** Compares by CBOR encoding. `undefined` stands for an absent field. */
 const isSame = (a: CborInput | undefined, b: CborInput | undefined): boolean =>
   a === undefined || b === undefined ? a === b : equalBytes(encode(a), encode(b));

@@ -1,10 +1,12 @@
 /**
- * What a whole log must satisfy beyond its hashes, checked leaf by leaf in order: it begins with the birth from the
- * trusted genesis, every record can be read, every certificate verifies and belongs to an earlier measurement, the
- * audited device signed its readings, every order is signed by a person who could give it, and each device's audits are
- * numbered 1…n with a gap only at a recovery, and each that passed has one certificate or voiding by its deadline.
+ * The checks of a whole log beyond its hashes, made leaf by leaf in order:
+ * - the log begins with the initial record of the trusted genesis, and every record can be read;
+ * - every certificate verifies and belongs to an earlier measurement, whose readings the device signed;
+ * - every order is signed by an authorised person;
+ * - each device's audits are numbered 1…n, with a gap only at a recovery;
+ * - each passed audit is either certified or voided by its deadline.
  *
- * Memory grows with the number of devices and of audits under way, not with the log.
+ * Memory grows with the number of devices and of open audits, not with the log.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -50,29 +52,29 @@ export interface RecordCounts {
   readonly period: { readonly from: TaiNs; readonly to: TaiNs } | null;
   /** Recoveries after the loss of a majority: boundaries between incarnations of the cluster, oldest first. */
   readonly recoveries: readonly RecoveredBoundary[];
-  /** Records that need an explanation, the first hundred. */
+  /** The first hundred records that need an explanation. */
   readonly alarming: readonly AlarmingRecord[];
 }
 
 export interface AlarmingRecord {
   readonly leaf: LeafIndex;
   readonly type: string;
-  /** Who recorded it. */
+  /** The node that recorded it. */
   readonly node: string;
 }
 
-/** A healthy cluster has none of them: nodes disagreed about the log, or consensus and orders disagreed about the members. */
+/** Record types that a healthy cluster never has: nodes disagreed about the log, or consensus and orders disagreed about the members. */
 const alarming: ReadonlySet<string> = new Set(['forkEvidence', 'diverged', 'membershipAnomaly']);
 const MAX_ALARMING = 100;
 
-/** Limit of what is remembered, at some hundred bytes each. */
+/** The most detached bodies that are tracked; each takes a few hundred bytes. */
 const MAX_BODIES = 100_000;
 
 interface OpenAudit {
   readonly leaf: LeafIndex;
   readonly record: MeasurementRecord;
   readonly hash: Uint8Array;
-  /** The cluster voids it before it carries out any entry of this time or later. */
+  /** The cluster voids the audit before it applies any entry of this time or later. */
   readonly deadline: bigint;
 }
 
@@ -96,11 +98,11 @@ export class RecordChecks {
   readonly #issuers = new IssuersInLog();
   readonly #alarming: AlarmingRecord[] = [];
   readonly #certificateVerifier: SignatureVerifier;
-  /** No leaf was missing so far. One may have held what later ones rest on: a key, an order, a measurement. */
+  /** False once a leaf is missing. That leaf may have held a key, order or measurement on which later records depend. */
   #isWhole = true;
   /** The log entry of the last record, and its cluster time. */
   #entry = { index: 0, time: 0n };
-  /** Cluster time of the entry before it: all records of that one are known. */
+  /** Cluster time of the previous log entry, all of whose records have been seen. */
   #settled = 0n;
   #period: RecordCounts['period'] = null;
   #records = 0;
@@ -136,7 +138,7 @@ export class RecordChecks {
     return this.#bodies;
   }
 
-  /** Records whose bodies are not among them, because the limit was reached. */
+  /** The number of bodies left out of `bodies` because the limit was reached. */
   get furtherBodies(): number {
     return this.#furtherBodies;
   }
@@ -160,7 +162,7 @@ export class RecordChecks {
     return this.#audited(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
   }
 
-  /** An audit that has no outcome though its deadline has passed. */
+  /** Reports an audit that has no outcome although its deadline has passed. */
   #overdue(map: CborMap): string | null {
     const { index, time } = commonOf(map);
     if (index === undefined || time === undefined) return null;
@@ -192,7 +194,7 @@ export class RecordChecks {
     return this.#orders.inspectBody(hash, body) ?? this.#doubts.inspectBody(hash, body);
   }
 
-  /** What shows only after all records and all bodies were inspected. */
+  /** The faults that can be found only after all records and bodies have been inspected. */
   finalFaults(): readonly LeafFault[] {
     return this.#isWhole ? this.#doubts.faults() : [];
   }
@@ -215,12 +217,12 @@ export class RecordChecks {
     return this.#isWhole ? fault : null;
   }
 
-  /** Whose signatures publish a checkpoint of this size, according to the leaves inspected so far. */
+  /** The signature policy for a checkpoint of this size, according to the leaves inspected so far. */
   policyAt(size: number): CheckpointPolicy {
     return this.#members.policyAt(size);
   }
 
-  /** One for each membership whose signatures published checkpoints of this log. */
+  /** The signature policies of all memberships in this log. */
   get policies(): readonly CheckpointPolicy[] {
     return this.#members.policies;
   }
@@ -234,7 +236,7 @@ export class RecordChecks {
     if (alarming.has(type)) this.#alarm({ leaf, type, node });
   }
 
-  /** Nothing but names and contacts may be missing for that reason. */
+  /** Stops expecting erased bodies. Only subscriber details (names and contacts) may be erased. */
   #followErasures(type: string, map: CborMap): void {
     const details = type === 'subscriber' ? fieldsOf(type, map).details : undefined;
     if (details !== undefined) this.#erasable.add(hexOf(details));
@@ -292,7 +294,9 @@ export class RecordChecks {
     return null;
   }
 
-  /** Not damage: after a false reference has taken cluster time ahead, honest measurements look backdated too. */
+  /**
+   * Backdating is flagged but is not damage: after a false reference has moved cluster time ahead, honest measurements look backdated too.
+   */
   #date(leaf: LeafIndex, { measuredAt, auditor }: TimeAuditStatement, recorded: bigint | null): void {
     if (recorded !== null && measuredAt.earliest < recorded - DATING_TOLERANCE)
       this.#alarm({ leaf, type: 'certificate dated long before its record', node: auditor.node });
@@ -312,7 +316,7 @@ export class RecordChecks {
   }
 }
 
-/** Until when a measurement must have an outcome; null if its record does not say that. */
+/** The time by which a measurement must have an outcome; null if its record does not give one. */
 function deadlineIn(measurement: CborMap): bigint | null {
   const { time, policy } = fieldsOf('measurement', measurement);
   const voidAfter = policy?.voidAfter;

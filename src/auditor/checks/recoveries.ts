@@ -1,7 +1,7 @@
 /**
- * What a recovery must do from state machine version 7 on, according to the log: it holds every device, a hold ends only by an order that
- * names the device, and the numbers of audits jump no further than the time of the recovery allows. The signatures of the recovery are
- * checked in ./members.ts, those of a release in ./orders.ts.
+ * Checks the rules for recoveries, which apply from state machine version 7 on: a recovery holds every device, a hold ends only by an order
+ * that names the device, and audit numbers jump no further than the time of the recovery allows. The signatures of a recovery are checked
+ * in ./members.ts, those of a release in ./orders.ts.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -10,7 +10,7 @@ import type { CborMap, CborValue } from '../../base/cbor.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
-/** Whether this record is the stop that stands for a hold, or its end. Nobody signs those. */
+/** Whether this record is the stop that begins a hold, or the release that ends one. Such records are not signed. */
 export const isOfHold = (type: string, record: CborMap): boolean =>
   (type === 'stopOrder' || type === 'stopRelease') && fieldsOf(type, record).has('recovery');
 
@@ -22,11 +22,11 @@ export class RecoveriesInLog {
   readonly #recoveries: { readonly leaf: LeafIndex; readonly firstAudit: number }[] = [];
   readonly #devices = new Set<Field>();
   readonly #held = new Set<Field>();
-  /** By device: whether the stop that stands is that of a hold. */
+  /** For each stopped device, whether its stop is a hold. */
   readonly #stops = new Map<Field, boolean>();
   /** The devices whose hold the last order ended, and its log entry. */
   #released: { readonly entry: Field; readonly devices: ReadonlySet<Field> } | null = null;
-  /** The log entry that holds devices, while its records may still be incomplete. */
+  /** Index of the log entry that put devices on hold, until all its records have been seen. */
   #holding: Field = undefined;
   /** No hold has been released since the newest recovery, so new devices are held as well. */
   #isUnconfirmed = false;
@@ -41,7 +41,7 @@ export class RecoveriesInLog {
     return nextAudit(this.#recoveries, last);
   }
 
-  /** Only in a log without missing leaves. @returns what is wrong with this record, or null */
+  /** Call this only for a log without missing leaves. @returns what is wrong with this record, or null */
   inspect(leaf: LeafIndex, type: string, record: CborMap): string | null {
     const incomplete = this.#faultOfHolding(record);
     return this.#follow(leaf, type, record) ?? incomplete;
@@ -96,7 +96,7 @@ export class RecoveriesInLog {
     this.#holding = commonOf(record).raw('index');
   }
 
-  /** Asked at the first record after the entry that held devices. */
+  /** Checks, at the first record after the entry that held devices, that all of them were stopped. */
   #faultOfHolding(record: CborMap): string | null {
     if (this.#holding === undefined || commonOf(record).raw('index') === this.#holding) return null;
     this.#holding = undefined;
@@ -115,7 +115,7 @@ export class RecoveriesInLog {
   }
 
   #stop(device: Field, record: CborMap): string | null {
-    // A stop that is only dated back leaves the device as it stands.
+    // A record that only backdates a stop does not change the device's state.
     if (fieldsOf('stopOrder', record).has('extends')) return null;
     const isHold = fieldsOf('stopOrder', record).has('recovery');
     this.#stops.set(device, isHold);

@@ -1,6 +1,6 @@
 /**
- * The register according to the log: entries are numbered without a gap, and each step goes on from the last one. So nobody can take an
- * entry out of the register, or leave out a step, without an auditor noticing. That people signed the steps, ./orders.ts checks.
+ * Checks the register in the log: entries are numbered without a gap, and each step refers to the previous one. So an auditor notices if an
+ * entry or a step is removed. The signatures on the steps are checked in ./orders.ts.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -10,7 +10,7 @@ import { fieldsOf } from '../../authority/records/index.js';
 export class RegisterInLog {
   /** Number of the newest entry. */
   #last = 0;
-  /** The record of the last step of each entry that is open. */
+  /** For each open entry, the leaf of its last step. */
   readonly #open = new Map<number, LeafIndex>();
 
   /** @returns what is wrong with this record, or null */

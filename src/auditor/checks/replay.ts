@@ -1,13 +1,12 @@
 /**
- * The consensus log replayed through the state machine that made the records. Log and ledger must tell one history: every
- * stored leaf is made again, the image's state is reproduced byte for byte, and every tree that this
- * node cosigned or that was published is reached.
+ * Replays the consensus log through the state machine and compares the result with the ledger. The replay must reproduce every stored leaf,
+ * the state in the ledger image byte for byte, and every tree that this node cosigned or that was published.
  *
- * It begins with the birth of the cluster or, if the log was trimmed, with the snapshot that the node kept for others. That is
- * trusted because of the record of its digest, which the replay must make again at a published position.
+ * It starts from the genesis or, if the log was trimmed, from the snapshot that the node keeps for its peers. That snapshot is trusted
+ * because the replay must reproduce the record of its digest at a published position.
  *
- * Commits are not written down at once: the commit index in the log is a lower bound. Entries beyond it
- * are replayed only as far as a stored, cosigned or published tree shows that they were.
+ * The stored commit index is only a lower bound, because it is written lazily. Entries beyond it are replayed only as far as a stored,
+ * cosigned or published tree shows that they were committed.
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
@@ -31,11 +30,11 @@ export interface ReplayOptions {
   readonly log: ConsensusLog;
   readonly store: Pick<LedgerStore, 'readCheckpoint'>;
   readonly genesis: Genesis;
-  /** The tree that the ledger's own leaves make. */
+  /** The tree head computed from the ledger's stored leaves. */
   readonly stored: TreeHead;
   readonly witness: WitnessState | null;
   readonly image: LedgerImage | null;
-  /** The snapshot that the node kept for others. */
+  /** The snapshot that the node keeps for its peers. */
   readonly kept: RecordedState | null;
   /** Size of the newest verified checkpoint. */
   readonly published: number;
@@ -45,7 +44,7 @@ export interface ReplayOptions {
 
 export interface Replayed {
   readonly head: TreeHead;
-  /** Last entry before the replay, because the log was trimmed; 0: replayed from the birth. */
+  /** The last entry before the replay, if the log was trimmed; 0 if the replay started from the genesis. */
   readonly beganAfter: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
@@ -80,9 +79,9 @@ interface Beginning {
   readonly edge: TreeEdge;
   readonly appliedIndex: number;
   readonly appliedTime: bigint;
-  /** Records that no entry makes. */
+  /** The initial records, which no log entry produces. */
   readonly leaves: readonly Uint8Array[];
-  /** The record that proves this state, which the replay must make again; null for the birth. */
+  /** The record that proves this state, which the replay must reproduce; null when starting from the genesis. */
   readonly proof: Pick<RecordedState, 'leaf' | 'leafIndex'> | null;
 }
 
@@ -140,7 +139,7 @@ class Replay {
   readonly #beginning: Beginning;
   readonly #authority: Authority;
   readonly #edge: TreeEdge;
-  /** Smallest last. */
+  /** Sorted by descending size. */
   readonly #targets: Target[];
   readonly #unwrittenBodies = new Set<string>();
 
@@ -156,7 +155,7 @@ class Replay {
     this.#compareImage(beginning.appliedTime);
   }
 
-  /** There is a known tree that the replay has not reached yet. */
+  /** True while there is a known tree that the replay has not reached. */
   get isShort(): boolean {
     return this.#targets.length > 0;
   }

@@ -1,6 +1,6 @@
 /**
- * How the audited devices stood according to the log, followed leaf by leaf: from version 6 on each measurement repeats it
- * (src/authority/audits/standing.ts), and evidence about a moment rests on that alone.
+ * Tracks each device's standing (last failure, restrictions and units) through the log. From version 6 on each measurement repeats it
+ * (src/authority/audits/standing.ts), and evidence about a moment relies on that copy alone.
  */
 
 import { readStanding, type RecordedStanding } from '../../verify/log/audit-records.js';
@@ -21,7 +21,7 @@ export class StandingsInLog {
     this.#version = stateMachineVersion ?? 1;
   }
 
-  /** Only in a log without missing leaves. @returns what is wrong with this record, or null */
+  /** Call this only for a log without missing leaves. @returns what is wrong with this record, or null */
   inspect(type: string, record: CborMap): string | null {
     if (type === 'versionRaised') this.#version = fieldsOf(type, record).version ?? this.#version;
     const { device } = commonOf(record);

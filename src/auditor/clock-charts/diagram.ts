@@ -1,6 +1,6 @@
 /**
- * The configuration diagram that accreditation criterion (7.2.2 c) asks for: which sources steer the clocks, which only
- * watch, which nodes are at which sites, and which TSAs are audited. Made from the answers of the running nodes.
+ * Draws the configuration diagram that accreditation criterion 7.2.2 c asks for: which sources steer the clocks, which only monitor them,
+ * which nodes are at which sites, and which TSAs are audited. The input comes from the running nodes.
  */
 
 import { box, document, element, fitted, line, text, type Svg } from './svg.js';
@@ -16,9 +16,9 @@ export interface DiagramSource {
 export interface DiagramNode {
   readonly node: string;
   readonly site: string;
-  /** full or witness. */
+  /** `full` or `witness`. */
   readonly kind: string;
-  /** Of its clock; null when the node did not answer. */
+  /** The state of the node's clock; null if the node did not answer. */
   readonly state: string | null;
   readonly unmonitored: boolean;
   readonly sources: readonly DiagramSource[];
@@ -27,7 +27,7 @@ export interface DiagramNode {
 export interface DiagramClient {
   readonly device: string;
   readonly subscriber: string;
-  /** Nodes with a live session of this device. Null: not known, so every node that can audit it is drawn. */
+  /** Nodes with a live session of this device. Null if unknown; the device is then linked to every node that can audit it. */
   readonly connectedTo: readonly string[] | null;
   readonly stopped: boolean;
 }
@@ -155,7 +155,7 @@ function heading({ cluster, laboratory, nodes }: ClockDiagramInput): readonly Sv
   ];
 }
 
-/** Where the references get their time from. */
+/** Draws the time source from which the references get their time. */
 function origin(
   { sourceName }: ClockDiagramInput,
   sources: readonly DiagramSource[],
@@ -191,7 +191,7 @@ function origin(
     ...sources.slice(1).flatMap((source) => {
       const below = placed.get(keyOf(source));
       if (below === undefined || source.role !== 'reference') return [];
-      // Past the boxes on the left: the lines to the nodes leave on the right.
+      // This line passes the boxes on the left, because the lines to the nodes leave on the right.
       const [x, to] = [SOURCE.x - 14, below.y + below.height / 2];
       return [
         line(SOURCE.x, y + ORIGIN_HEIGHT / 2, x, y + ORIGIN_HEIGHT / 2, { width: 2 }),
@@ -264,7 +264,7 @@ function steering(
   );
 }
 
-/** Between neighbours in the column only: every pair of nodes compares, but drawing all lines would hide the rest. */
+/** Links only neighbouring nodes. Every pair compares clocks, but drawing all the lines would hide the rest. */
 function peers(nodes: readonly DiagramNode[], placed: ReadonlyMap<string, Placed>): readonly Svg[] {
   const column = [...placed.values()].sort((a, b) => a.y - b.y);
   if (nodes.length < 2) return [];

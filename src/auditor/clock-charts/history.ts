@@ -1,7 +1,6 @@
 /**
- * What the log says about the clocks over a period: comparisons with the sources, changes of state, anomalies, leap
- * seconds, starts and stops, and corrections that became known later. A view of the records, ordered by when things happened;
- * nothing is judged here.
+ * Reads the clock history of a period from the log: comparisons with the sources, state changes, anomalies, leap seconds, starts and stops,
+ * and later corrections. It orders the records by when things happened, and judges nothing.
  */
 
 import { firstAt, timeAt } from '../evidence/receipt.js';
@@ -11,14 +10,14 @@ import { viewRecord, type RecordJson, type RecordView } from '../record-view.js'
 import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 
-/** When, by whom, and where in the log. */
+/** The fields that all facts share: time, node and position in the log. */
 export interface ClockFact {
   readonly leaf: number;
   /** When it happened, as precisely as the record says; null if it does not. */
   readonly time: TaiNs | null;
   /** Cluster time of the record; null while the cluster had none. */
   readonly committed: TaiNs | null;
-  /** It could not be committed when it happened. */
+  /** True if the record could not be committed when the event happened. */
   readonly delayed: boolean;
   readonly node: string;
 }
@@ -36,7 +35,7 @@ export interface ComparisonFact extends ClockFact {
   /** Bound of |served time − UTC(NICT)| at that time, nanoseconds; null if not on record. */
   readonly halfWidthNs: bigint | null;
   readonly state: string;
-  /** ok, alarm or stop by the policy of its time. */
+  /** `ok`, `alarm` or `stop`, according to the policy in force at the time. */
   readonly level: string;
 }
 
@@ -45,7 +44,7 @@ export interface TransitionFact extends ClockFact {
   readonly from: string;
   readonly to: string;
   readonly epoch: number;
-  /** Why, and the evidence for it; empty if not on record. */
+  /** The reason for the transition and the evidence for it; empty if not recorded. */
   readonly reason: string;
   readonly detail: string;
 }
@@ -61,14 +60,14 @@ export interface LeapFact extends ClockFact {
   readonly kind: 'leap';
   /** dailyCheck, preset, executed, doubtful; approved, entered. */
   readonly phase: string;
-  /** The 00:00:00 UTC after it, if one is meant. */
+  /** The 00:00:00 UTC that follows the leap second; null if the fact is about no particular one. */
   readonly midnight: TaiNs | null;
-  /** Null: undecided, because nothing is known or the sources contradict each other. */
+  /** Null if undecided, because nothing is known or the sources contradict each other. */
   readonly change: number | null;
   readonly says: string;
 }
 
-/** The node's process, and its clock with it. The record of a start follows the first ones of the clock. */
+/** A start or stop of the node's process, and so of its clock. A start is recorded after the clock's first records. */
 export interface RunFact extends ClockFact {
   readonly kind: 'run';
   readonly phase: 'started' | 'stopping';
@@ -76,15 +75,15 @@ export interface RunFact extends ClockFact {
   readonly ended: string;
 }
 
-/** Became known later; the original records stay as they are. */
+/** A time difference that became known later. The original records are not changed. */
 export interface CorrectionFact extends ClockFact {
   readonly kind: 'correction';
   readonly what: 'TAA - UTC(NICT)' | 'UTC - UTC(NICT)';
-  /** Where it comes from: common view, or Circular T with its number. */
+  /** The source: common view, or Circular T with its issue number. */
   readonly from: string;
   /** The node whose site was compared; null for Circular T. */
   readonly of: string | null;
-  /** The time for which it holds, POSIX seconds. */
+  /** The period to which the correction applies, in POSIX seconds. */
   readonly fromPosix: bigint;
   readonly toPosix: bigint;
   readonly valuePs: bigint;
@@ -148,7 +147,7 @@ function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
   }
 }
 
-/** Before the cluster has a time, the clock in the record may have known it. */
+/** While the cluster has no time yet, the clock reading in the record is used instead. */
 function timesOf(view: RecordView): Pick<ClockFact, 'time' | 'committed' | 'delayed'> {
   const stamp = integer(view['time']);
   const committed = stamp === 0n ? null : taiNs(stamp);
@@ -275,7 +274,7 @@ const map = (value: RecordJson | undefined): RecordView =>
 
 export interface Period {
   readonly from: TaiNs;
-  /** Not included. */
+  /** Exclusive. */
   readonly to: TaiNs;
 }
 
@@ -288,13 +287,13 @@ export async function newestTime(reader: LogReader): Promise<TaiNs | null> {
   return stamp === 0n ? null : taiNs(stamp);
 }
 
-/** How far behind the end of a period delayed records of what happened in it are looked for. */
+/** How long after the end of a period the log is searched for delayed records of that period. */
 const LATE_NS = 86_400n * NS_PER_S;
 
 /**
- * What happened in the period, or was committed late in it, in the order in which it happened. A fact without any time
- * follows what was known before it.
- * @param isWanted asked while reading, of facts of the period only: years of comparisons by every node do not fit into memory
+ * Returns the facts that happened in the period or were committed in it, in the order in which they happened. A fact without any time is
+ * placed after the one before it.
+ * @param isWanted filters the period's facts while reading, because years of comparisons do not fit into memory
  */
 export async function readClockHistory(
   reader: LogReader,
@@ -325,6 +324,6 @@ export async function readClockHistory(
 /** The first leaf of a period. */
 async function beginningOf(reader: LogReader, size: number, { from }: Period): Promise<number> {
   const first = await firstAt(reader, from, size);
-  // The first records of a cluster have no time: they belong to what follows them.
+  // A cluster's first records have no time, and count as part of the period that follows them.
   return first > 0 && (await timeAt(reader, first - 1)) === 0n ? 0 : first;
 }

@@ -1,6 +1,6 @@
 /**
- * The life of one clock, as its facts on record tell it: which state it was in from when to when, and over which stretches its
- * bound is known. Where nothing is on record, nothing is assumed.
+ * Derives from the recorded facts of one clock which state it was in when, and over which segments of time its bound is known. Nothing is
+ * assumed where nothing is recorded.
  */
 
 import type { ClockHistoryFact, ComparisonFact, Period, RunFact, TransitionFact } from './history.js';
@@ -14,13 +14,13 @@ export const isIn = (time: TaiNs, { from, to }: Period): boolean => time >= from
 
 // ---- states --------------------------------------------------------------------------------------------------------
 
-/** Lasts until the next one. The state is null if the node did not run or nothing is on record. */
+/** A phase lasts until the next one begins. Its state is null if the node was not running or nothing is recorded. */
 export interface Phase {
   readonly since: TaiNs;
   readonly state: string | null;
 }
 
-/** The first state of every process: a transition from it says nothing about the time before, unless this was the state already. */
+/** The initial state of every process. A transition from it implies a restart, unless the clock was already known to be in this state. */
 const AT_START = 'unsynchronised';
 
 const tellsOfState = (
@@ -42,7 +42,7 @@ export function phasesOf(facts: readonly Timed<ClockHistoryFact>[], { from }: Pe
     state = next;
   };
   let lastSign = from;
-  // The clock runs before its node can put the start on record: that record may come after the first transitions.
+  // The clock runs before its node can record the start, so that record may come after the first transitions.
   let awaitsStart = false;
   for (const fact of telling) {
     const { time } = fact;
@@ -67,7 +67,7 @@ export function phasesOf(facts: readonly Timed<ClockHistoryFact>[], { from }: Pe
 const GAP_FACTOR = 5n;
 const LEAST_GAP_NS = 60_000_000_000n;
 
-/** A pause that is no gap yet, by the usual interval between two comparisons. */
+/** The longest pause that does not count as a gap, based on the median interval between comparisons. */
 export function longestPause(times: readonly TaiNs[]): bigint {
   const intervals = times.slice(1).map((time, i) => time - (times[i] ?? time));
   const sorted = [...intervals].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
@@ -96,8 +96,8 @@ function withoutBound(facts: readonly Timed<ClockHistoryFact>[], period: Period)
 }
 
 /**
- * The bound at each comparison with a reference, in stretches over which the clock had one all the time: between two of them it
- * was restarted, knew no time, or nothing is on record for much longer than usual.
+ * The bound at each comparison with a reference, grouped into segments in which the clock always had a bound. A segment ends when the clock
+ * was restarted, lost the time, or has no record for much longer than usual.
  */
 export function recordedBounds(
   facts: readonly Timed<ClockHistoryFact>[],

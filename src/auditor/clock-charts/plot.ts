@@ -1,7 +1,7 @@
 /**
- * The clock of one node over a period as a drawing: the bound of its difference to UTC(NICT) with the limits that apply to
- * it, the measured TAA − reference, the state in a band below, leap seconds, gaps, anomalies and a legend. A pure function of its
- * input; everything that is drawn is in the log.
+ * Plots one node's clock over a period: the bound of its difference from UTC(NICT) with the applicable limits, the measured TAA −
+ * reference, a band with the state, leap seconds, gaps, anomalies and a legend. The plot is a pure function of its input, and shows only
+ * what is in the log.
  */
 
 import type { AnomalyFact, ClockHistoryFact, ComparisonFact, LeapFact, Period } from './history.js';
@@ -20,7 +20,9 @@ export interface ClockPlotInput {
   readonly period: Period;
   /** Facts of this node, in the order of the log. */
   readonly facts: readonly ClockHistoryFact[];
-  /** Half-widths of the bound, nanoseconds: above the first the clock is in holdover, above the second it refuses. */
+  /**
+   * Limits of the bound's half-width, in nanoseconds: above the first the clock is in holdover, above the second it refuses to serve time.
+   */
   readonly syncLimitNs: bigint;
   readonly holdLimitNs: bigint;
 }
@@ -116,9 +118,9 @@ interface Scale {
 }
 
 function scaleOf(comparisons: readonly ComparisonFact[], { syncLimitNs }: ClockPlotInput): Scale {
-  // Not by spreading into Math.max: there may be more than a call takes arguments.
+  // Spreading into Math.max could exceed the maximum number of arguments.
   const reach = comparisons.reduce((most, comparison) => Math.max(most, reachOf(comparison)), 0);
-  // A limit that is not far outside the data is drawn with them.
+  // The scale includes the limit if it is not far outside the data.
   const limit = Number(syncLimitNs);
   const most = reach === 0 ? limit : reach < limit && limit < 4 * reach ? limit : reach;
   const step = stepFor(2.2 * most, 8);
@@ -274,7 +276,7 @@ function bounds(facts: readonly Timed<ClockHistoryFact>[], period: Period, scale
 const gap = (x1: number, x2: number, y: number, height: number): Svg =>
   element('rect', { x: x1, y, width: x2 - x1, height, fill: 'url(#gap)', opacity: '0.25' });
 
-/** Where there was no comparison for much longer than usual, the ends of the period included. */
+/** Marks where there was no comparison for much longer than usual, also at either end of the period. */
 function gaps(comparisons: readonly Timed<ComparisonFact>[], period: Period): readonly Svg[] {
   const times = comparisons.map(({ time }) => time).filter((time) => isIn(time, period));
   const least = longestPause(times);
@@ -306,7 +308,7 @@ function leaps(facts: readonly ClockHistoryFact[], period: Period): readonly Svg
           : '23:59:59 left out';
     const left = x > LEFT + PLOT_WIDTH / 2;
     return [
-      // Not through the label of midnight between them.
+      // Two separate lines, so that the midnight label between them is not crossed out.
       line(x, TOP, x, TOP + PLOT_HEIGHT, { dash: '10 3 2 3', width: 1.6 }),
       line(x, BAND_TOP, x, BAND_TOP + BAND_HEIGHT, { width: 1.6 }),
       text(left ? x - 5 : x + 5, TOP + 14, what, { anchor: left ? 'end' : 'start', size: 11, bold: true }),
@@ -330,7 +332,7 @@ function anomalies(facts: readonly Timed<ClockHistoryFact>[], period: Period): r
   );
 }
 
-/** For facts that are drawn when they happened but were recorded later. */
+/** The marker style for facts that were recorded later than they happened. */
 const lateSign = { fill: '#fff', stroke: '#000' } as const;
 
 function phaseBox(state: string | null, x1: number, x2: number): readonly Svg[] {

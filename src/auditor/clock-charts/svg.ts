@@ -1,6 +1,6 @@
 /**
- * SVG as text: elements, escaped text, numbers with one decimal. Nothing here depends on the time or the machine, so that
- * the same data give the same file. Everything is black, grey and hatching: drawings are printed and copied.
+ * Builds SVG as text. Nothing depends on the time or the machine, so the same data give the same file. Only black, grey and hatching are
+ * used, because the drawings are printed and photocopied.
  */
 
 import { escapeHtml } from '../../base/safe-text.js';
@@ -85,7 +85,7 @@ export function box(
   return element('rect', { x, y, width, height, fill, stroke, 'stroke-dasharray': dash, rx: round });
 }
 
-/** A square pattern of lines; told apart without colour. */
+/** A square hatching pattern, which can be told from others without colour. */
 export function hatch(id: string, gap: number, ...strokes: readonly string[]): Svg {
   return element(
     'pattern',
@@ -95,7 +95,7 @@ export function hatch(id: string, gap: number, ...strokes: readonly string[]): S
   );
 }
 
-/** Cuts a text to what fits, by the average width of a character. */
+/** Truncates a text to a width, estimated from the average width of a character. */
 export function fitted(content: string, width: number, size: number): string {
   const most = Math.max(1, Math.floor(width / (size * 0.56)));
   const characters = Array.from(content);
@@ -116,7 +116,7 @@ const arrow = element(
   element('path', { d: 'M0 0 L10 5 L0 10 z' }),
 );
 
-/** A whole file. @param title read out by screen readers and shown by viewers */
+/** A complete SVG file. @param title read out by screen readers and shown by viewers */
 export function document(
   width: number,
   height: number,
@@ -133,7 +133,7 @@ export function document(
       height,
       'font-family': 'DejaVu Sans, Noto Sans CJK JP, Helvetica, Arial, sans-serif',
     },
-    // As one text: a drawing of a month has more parts than a call takes arguments.
+    // Joined into one string, because a month's drawing has more parts than a call can take as arguments.
     [
       '',
       element('title', {}, escapeHtml(title)),

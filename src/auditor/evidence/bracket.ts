@@ -1,7 +1,7 @@
 /**
- * The bracket around a moment, from the log (src/verify/moment/bracket.ts): the last audit that a device passed before it, the next
- * one after it, and what lies between. The place is found by the time of the records, which never goes back, so that some
- * twenty leaves and a few pages are read of a log of ten years.
+ * Builds the bracket around a moment from the log (src/verify/moment/bracket.ts): the last audit that a device passed before the moment,
+ * the first one after it, and the records between them. Record times never decrease, so a binary search reads only about twenty leaves and
+ * a few pages of a ten-year log.
  */
 
 import { NS_PER_S, type TaiInterval } from '../../time/types.js';
@@ -36,21 +36,22 @@ import { commonOf } from '../../authority/records/index.js';
 
 export type BracketSource = LogSource & Pick<LogReader, 'body'>;
 
-/** Leaves that are read at once on the way back. */
+/** Leaves per read when searching backwards. */
 const PAGE = 256;
 
-/** A record that tells something, and since when it was in effect. */
+/** A relevant record, and the time from which it was in effect. */
 interface Told {
   readonly index: number;
   readonly from: bigint;
 }
 
-/** Audits are certified or given up within minutes. */
+/** Audits are certified or voided within minutes. */
 const CERTIFIED_WITHIN = 3_600n * NS_PER_S;
 
 /**
- * @param lastSequence number of the device's last audit, if it is known: nothing is sought after it
- * @throws RpcError, NOT_FOUND when the device was never audited; ProofError when what the node gave does not hold */
+ * @param lastSequence number of the device's last audit, if known; the search ends there
+ * @throws RpcError NOT_FOUND if the device was never audited; ProofError if the node's answer does not verify
+ */
 export async function bracketFromLog(
   reader: BracketSource,
   device: string,
@@ -81,10 +82,10 @@ export async function bracketFromLog(
   });
 }
 
-/** The first search may show only that a leap second was announced, and the second one that it took place. */
+/** The first search may show only that a leap second was announced, and the second that it took place. */
 const MOST_SEARCHES = 3;
 
-/** Where a time in UTC lies in TAI is known only from the audits around it, so the search is repeated if they move it. */
+/** The TAI − UTC offset of a moment is known only from the audits around it, so the search is repeated if they shift the moment. */
 async function locate(
   reader: LogSource,
   device: string,
@@ -105,18 +106,18 @@ async function locate(
   }
 }
 
-/** One after the other: a node limits how much it is asked at once. */
+/** Sequential, because a node limits the number of concurrent requests. */
 async function inTurn<T, U>(items: readonly T[], work: (item: T) => Promise<U>): Promise<readonly U[]> {
   const made: U[] = [];
   for (const item of items) made.push(await work(item));
   return made;
 }
 
-/** What the log says of one device around a moment. */
+/** Collects one device's records around a moment. */
 class Around {
   readonly #device: string;
   readonly moment: TaiInterval;
-  /** By the leaf of their measurement. */
+  /** Keyed by the leaf of the measurement. */
   readonly #certificates = new Map<number, Placed<CertificateRecord>>();
   readonly #passes = new Map<number, Placed<MeasurementRecord>>();
   readonly #certified: CertifiedAudit[] = [];
@@ -136,7 +137,7 @@ class Around {
     return this.#last((audit) => earliestOf(audit) <= this.moment.earliest);
   }
 
-  /** The last one that was certified before it, which gave the permission. */
+  /** The last audit certified before the moment: the one that gave the permission. */
   get inForce(): CertifiedAudit | null {
     return this.#last(({ issued }) => (issued.time ?? 0n) <= this.moment.earliest);
   }
@@ -145,13 +146,13 @@ class Around {
     return this.#certified.find((audit) => earliestOf(audit) >= this.moment.latest) ?? null;
   }
 
-  /** Those that answer for the moment, each once, in their order. */
+  /** The audits that form the bracket, in sequence order and without duplicates. */
   get audits(): readonly CertifiedAudit[] {
     const found = [this.inForce, this.before, this.#after].filter((audit) => audit !== null);
     return [...new Set(found)].sort((a, b) => a.measured.sequence - b.measured.sequence);
   }
 
-  /** Until the first audit that was passed after the moment has its certificate, or there can be none any more. */
+  /** Reads until the first audit passed after the moment has its certificate, or no such certificate can follow any more. */
   async readOn(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
     const end = this.moment.latest + CERTIFIED_WITHIN;
     for await (const { index, leaf } of reader.leaves(start, size)) {
@@ -160,7 +161,7 @@ class Around {
     }
   }
 
-  /** Until an audit that was certified before the moment. */
+  /** Reads until it finds an audit that was certified before the moment. */
   async readBack(reader: LogSource, start: number): Promise<void> {
     for (let end = start; end > 0 && this.inForce === null && this.#oldest > 1; end -= PAGE) {
       const page: { readonly index: number; readonly leaf: Uint8Array }[] = [];
@@ -169,7 +170,7 @@ class Around {
     }
   }
 
-  /** The first audit that failed after each of those before the moment: later ones take away nothing more. */
+  /** The first failed audit after each of `before` and `inForce`. Later failures restrict nothing further. */
   failures(): readonly Told[] {
     const to = this.#after?.measured.index ?? Infinity;
     const first = [this.before, this.inForce].flatMap((audit) => {
@@ -189,7 +190,7 @@ class Around {
     return this.#certified.findLast(matches) ?? null;
   }
 
-  /** @returns whether both records of an audit are known by this leaf */
+  /** @returns whether this leaf completes the two records of a certified audit */
   #read(index: number, leaf: Uint8Array): boolean {
     const measured = readMeasurementRecord(leaf);
     const issued = readCertificateRecord(leaf);
@@ -215,7 +216,7 @@ const statementOf = ({ issued }: CertifiedAudit): TimeAuditStatement =>
 
 const earliestOf = (audit: CertifiedAudit): bigint => statementOf(audit).measuredAt.earliest;
 
-/** The first measurement after which no stop of that time can come to light, and the restrictions that it counts. */
+/** The first measurement after which no delayed stop for the moment can be recorded, and the restrictions that it counts. */
 async function laterRecords(
   reader: LogSource,
   { measured }: CertifiedAudit,
@@ -241,7 +242,7 @@ const told =
     return { index, from: 0n };
   };
 
-/** As many as fit, in the order of the log. What was in effect by the moment goes before what came later. */
+/** As many records as fit into a bracket, in log order. Those in effect by the moment take priority over later ones. */
 function bounded(
   failures: readonly Told[],
   others: readonly Told[],
@@ -254,7 +255,7 @@ function bounded(
   return [...early, ...late].slice(0, MAX_BRACKET_RECORDS).sort((a, b) => a.index - b.index);
 }
 
-/** Null where there are none, or none any more: detached bodies can be erased. */
+/** Null if the device has no units, or if their detached body was erased. */
 async function unitsBehind(reader: BracketSource, hash: Uint8Array | null): Promise<SaltedUnits | null> {
   if (hash === null) return null;
   try {

@@ -41,7 +41,7 @@ export async function certificatesInDoubt(
 }
 
 async function auditsUnder(log: LogReader, device: string, doubt: Doubt): Promise<readonly number[]> {
-  // Nodes select audits by the middle of the measurement, but any overlap counts. So a wider period is fetched.
+  // Nodes select audits by the midpoint of the measurement, but any overlap with the doubt counts. So a wider period is fetched.
   const from = doubt.since === null ? 0n : doubt.since - DATING_TOLERANCE;
   const period = { from: from > 0n ? from : 0n, to: doubt.until + DATING_TOLERANCE };
   const audits = await log.audits({ device, period, failed: false });

@@ -1,4 +1,7 @@
-/** Doubts read from the audit log: the doubts file from a copy of the log, and all doubts that the records of any version show. */
+/**
+ * Reads doubts from the audit log: either a device's doubts file from a copy of the log, or all doubts that the records of any version
+ * show.
+ */
 
 import type { Authority } from '../../authority/api.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
@@ -50,9 +53,9 @@ const NO_ROOT: FetchedDoubts = {
 };
 
 /**
- * Everything that the first `size` leaves show about doubts.
+ * Derives the doubts from the first `size` leaves.
  * @param first the members in the genesis
- * @param reading called if no node has an index ready, so that the whole log has to be read
+ * @param onFullScan called if no node has an index ready, so that the whole log has to be read
  * @throws RpcError; ProofError
  */
 export async function doubtsFromLog(
@@ -67,7 +70,7 @@ export async function doubtsFromLog(
   return follow(log, log.leaves(0, size), first);
 }
 
-/** The same for a caller that cannot wait for the whole log: null if no node has an index ready. */
+/** Like `doubtsFromLog`, for a caller that cannot wait for a full scan. Returns null if no node has an index ready. */
 export async function doubtsFromIndex(
   log: Log,
   size: number,

@@ -1,13 +1,14 @@
 /**
- * Restrictions that were recorded after the audits around a moment, but may have been in effect at it: a node that cannot record a
- * stop carries it out at once. Each measurement says how many there were before it, so a search reads little of a long log.
+ * Finds restrictions that were recorded after the audits around a moment but may have been in effect at that moment: a node that cannot
+ * record a stop still carries it out at once. Each measurement counts the restrictions before it, so a binary search reads little of a long
+ * log.
  */
 
 import { readMeasurementRecord } from '../../verify/log/audit-records.js';
 import { readRestriction } from '../../verify/moment/restriction.js';
 import type { LogSource } from './receipt.js';
 
-/** Leaves that are read at once rather than searched. */
+/** A range of at most this many leaves is read in full instead of being searched. */
 const PAGE = 256;
 
 /** How often the device had been restricted before this leaf. */
@@ -16,7 +17,7 @@ export interface Counted {
   readonly restrictions: number;
 }
 
-/** Leaves of all restrictions of the device between two places whose counts are known. */
+/** The leaves of all restrictions of the device between two positions with known counts. */
 export async function restrictionsBetween(
   reader: LogSource,
   device: string,
@@ -32,7 +33,7 @@ export async function restrictionsBetween(
   return [...(await restrictionsBetween(reader, device, from, split)), ...behind];
 }
 
-/** Leaves of all restrictions from a place on: the last measurement before `end` tells how many there are before it. */
+/** The leaves of all restrictions between `from` and `end`. The last measurement before `end` gives the count up to its position. */
 export async function restrictionsAfter(
   reader: LogSource,
   device: string,
@@ -61,7 +62,7 @@ async function readPage(reader: LogSource, device: string, start: number, end: n
   return { restrictions, last };
 }
 
-/** Measurements from before state machine version 6 count nothing, so that all leaves are read. */
+/** Reads all leaves, because measurements from before state machine version 6 do not count restrictions. */
 export async function restrictionsUntil(
   reader: LogSource,
   device: string,

@@ -1,7 +1,6 @@
 /**
- * What the log says about a certificate after the measurement: how that was confirmed, and what became known
- * later about its timescale (common view, Circular T) and about doubts. Shown beside the statement; it changes neither a record nor a
- * certificate.
+ * Reads what the log says about a certificate after its measurement: how it was confirmed, and what became known later about its timescale
+ * (common view, Circular T) and about doubts. This is shown beside the statement, and changes neither a record nor a certificate.
  */
 
 import { clockFactsOf, type CorrectionFact } from '../clock-charts/history.js';
@@ -16,7 +15,7 @@ import { viewRecord } from '../record-view.js';
 import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 
-/** Circular T has a value every five days: for an instant, the ones before and after it matter. */
+/** Circular T has a value every five days; the values before and after an instant apply to it. */
 const CIRCULAR_T_S = 5n * 86_400n;
 /** A receiver's files cover whole days: they also matter for measurements up to a day before or after their tracks. */
 const COMMON_VIEW_S = 86_400n;
@@ -33,7 +32,7 @@ export interface Certified {
 }
 
 export interface LaterKnown {
-  /** `reference`: by a later sample of the reference; `peers`: by two rounds among the nodes; null if it is not on record. */
+  /** `reference`: confirmed by a later sample of the reference. `peers`: by two rounds among the nodes. Null if not recorded. */
   readonly confirmedBy: string | null;
   readonly corrections: readonly CorrectionFact[];
 }

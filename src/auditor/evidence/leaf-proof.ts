@@ -1,4 +1,4 @@
-/** A record with its inclusion proof from a running node, verified before it is handed on. */
+/** Fetches a record with its inclusion proof from a running node, and verifies the proof. */
 
 import { equalBytes } from '../../base/bytes.js';
 import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
@@ -16,7 +16,7 @@ export class ProofError extends Error {
   readonly code = 'PROOF_INVALID';
 }
 
-/** What proofs are made from. */
+/** The part of a log reader that proofs need. */
 export type ProofSource = Pick<LogReader, 'checkpoint' | 'inclusionProof'>;
 
 export interface LeafProof {
@@ -25,11 +25,11 @@ export interface LeafProof {
   readonly size: number;
   /** C2SP tlog-proof. */
   readonly text: string;
-  /** The checkpoint carries the signatures that the genesis demands; false if no genesis was given. */
+  /** True if the checkpoint's signatures were verified against the genesis; false if no genesis was given. */
   readonly isQuorumVerified: boolean;
 }
 
-/** @throws RpcError; ProofError when what the node gave does not hold */
+/** @throws RpcError; ProofError if the node's answer does not verify */
 export async function proveLeaf(
   reader: ProofSource,
   index: number,
@@ -59,7 +59,7 @@ export function checkpointIn(note: Uint8Array): Checkpoint {
   return checkpoint;
 }
 
-/** A leaf with its path to the root of this checkpoint. @throws RpcError; ProofError when it does not lead there */
+/** Fetches a leaf and its path to the root of this checkpoint. @throws RpcError; ProofError if the path does not verify */
 export async function provenLeaf(
   reader: ProofSource,
   index: number,

@@ -1,6 +1,6 @@
 /**
- * Asking for past audits and records, wherever the log is: nodes find them by their history; where there is none, in a copied directory
- * or while nodes are still preparing theirs, the log is read.
+ * Queries past audits and records. Nodes answer from their history index. Without one (in a copied directory, or while the nodes are still
+ * building theirs) the log is scanned.
  */
 
 import {
@@ -20,21 +20,18 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { firstAt, type LogSource } from './receipt.js';
 import { commonOf } from '../../authority/records/index.js';
 
-/** A log that may have a history. */
+/** A log that may have a history index. */
 type Log = Pick<LogSource, 'size' | 'leaves'> & Partial<Pick<LogReader, 'audits' | 'find'>>;
 
 export interface PastAuditQuestion {
-  /** Its id. */
+  /** The device id. */
   readonly device: string;
   readonly period: Period;
-  /** Only those without a certificate. */
+  /** If true, only audits that ended without a certificate. */
   readonly failed: boolean;
 }
 
-/**
- * All audits of a device in a period, in their order.
- * @param reading told when the log has to be read, which takes long
- */
+/** All audits of a device in a period, in order. @param onFullScan called if the log has to be scanned, which is slow */
 export async function pastAudits(
   log: Log,
   question: PastAuditQuestion,
@@ -46,7 +43,7 @@ export async function pastAudits(
   return readAudits(log, question);
 }
 
-/** Null where no node has a history ready, or knows how to ask for it. */
+/** Returns null if no node has its history ready, or none supports the query. */
 async function fromHistory<T>(ask: (() => Promise<T> | undefined) | undefined): Promise<T | null> {
   try {
     return (await ask?.()) ?? null;
@@ -63,7 +60,7 @@ async function readAudits(
   const size = await log.size();
   const facts: AuditFact[] = [];
   const waiting = new Set<number>();
-  // A record is committed some moments after what it tells of.
+  // A record is committed a little later than the event that it describes.
   for await (const { index, leaf } of log.leaves(
     await firstAt(log, period.from - DATING_TOLERANCE, size),
     size,
@@ -89,14 +86,14 @@ export interface PastRecordQuestion {
   readonly start: number;
   readonly end: number;
   readonly limit: number;
-  /** The last ones instead of the first. */
+  /** If true, the last matches are returned instead of the first. */
   readonly newest: boolean;
 }
 
 /** Leaves that are read at a time, from the end backwards. */
 const PAGE = 4096;
 
-/** Records by what they are about, ascending. @param reading as in `pastAudits` */
+/** The records that match a filter, in ascending order. @param onFullScan as in `pastAudits` */
 export async function pastRecords(
   log: Log,
   question: PastRecordQuestion,

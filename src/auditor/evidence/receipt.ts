@@ -1,6 +1,6 @@
 /**
- * The receipt of any audit that was ever certified. Nodes remember only the newest audits of a device, but evidence may be
- * needed years later: then it is made from the log, which keeps both records for good.
+ * Gets the receipt of any audit that was ever certified. Nodes keep only a device's newest audits in their state, but evidence may be
+ * needed years later. The receipt is then built from the log, which keeps both records permanently.
  */
 
 import {
@@ -26,10 +26,10 @@ export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;
 
 export type Checkpointed = Awaited<ReturnType<LogSource['checkpoint']>>;
 
-/** A record with its place in the log. */
+/** A record with its leaf index. */
 export type Placed<T> = T & { readonly index: number };
 
-/** @throws RpcError, NOT_FOUND when this audit was never certified; ProofError when what the node gave does not hold */
+/** @throws RpcError NOT_FOUND if this audit was never certified; ProofError if the node's answer does not verify */
 export async function receiptOf(
   reader: LogSource & Pick<LogReader, 'receipt'>,
   device: string,
@@ -43,7 +43,7 @@ export async function receiptOf(
   }
 }
 
-/** From the two records in the log. @throws as receiptOf */
+/** Builds the receipt from the two records in the log. @throws as `receiptOf` */
 export async function receiptFromLog(
   reader: LogSource,
   device: string,
@@ -62,13 +62,13 @@ export async function receiptFromLog(
   });
 }
 
-/** An audit that was certified: its two records. */
+/** The two records of a certified audit. */
 export interface CertifiedAudit {
   readonly measured: Placed<MeasurementRecord>;
   readonly issued: Placed<CertificateRecord>;
 }
 
-/** The receipt of an audit under this checkpoint. @throws RpcError; ProofError when what the node gave does not hold */
+/** Builds the receipt of an audit under this checkpoint. @throws RpcError; ProofError if the node's answer does not verify */
 export async function receiptUnder(
   reader: ProofSource,
   { note, members }: Pick<Checkpointed, 'note' | 'members'>,
@@ -87,8 +87,8 @@ export async function receiptUnder(
 }
 
 /**
- * A binary search: the sequence numbers of a device only grow along the log. It takes a few pages or, where the device was
- * away for long, more, but never more than one pass over the log.
+ * A binary search, since a device's sequence numbers only grow along the log. It reads a few pages, or more if the device was absent for
+ * long, but never more than the whole log once.
  */
 async function findMeasurement(
   reader: LogSource,
@@ -108,7 +108,7 @@ async function findMeasurement(
   return null;
 }
 
-/** The first leaf that was recorded at this time or later: a binary search. A reader that leaves out records has to find it itself. */
+/** Finds the first leaf recorded at or after this time, by binary search. A reader that omits records must supply its own `firstAt`. */
 export async function firstAt(
   reader: Pick<LogSource, 'leaves'> & Partial<Pick<OwnLog, 'firstAt'>>,
   time: bigint,
@@ -143,7 +143,7 @@ export async function nextMeasurement(
   return null;
 }
 
-/** The certificate follows soon after its measurement, or else the record that voids the audit. */
+/** A measurement is soon followed by its certificate, or by the record that voids the audit. */
 async function findCertificate(
   reader: LogSource,
   measurement: number,
@@ -163,8 +163,9 @@ function isVoiding(leaf: Uint8Array, measurement: number): boolean {
 }
 
 /**
- * The first checkpoint of at least this size with a time-stamp of a node other than each measuring one, which verifiers demand. A
- * cluster that went on with one member may have published some without. If there is none yet, the first one of that size.
+ * The first checkpoint of at least this size that, for each measuring node, has a time-stamp from another node, as verifiers require. A
+ * cluster that ran with one member may have published checkpoints without one. If none qualifies yet, the first checkpoint of at least this
+ * size is returned.
  */
 export async function witnessedCheckpoint(
   reader: LogSource,

@@ -1,4 +1,4 @@
-/** The evidence of one device, from a running cluster or from a copied data directory. `taactl cert get` and the console use it. */
+/** Fetches the evidence of one device from a running cluster or a copied data directory, for `taactl cert get` and the console. */
 
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
@@ -21,12 +21,12 @@ import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf } from './receipt.js';
 import { nameOf } from '../../operator/device-lookup.js';
 
-/** Where no node has an index, doubts are sought only in a log that can be read within a minute or so. */
+/** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
 
 export type FetchedDoubts =
   | { readonly ok: true; readonly file: Uint8Array }
-  /** `error`: the call failed, for example without a quorum. The evidence is worth having all the same. */
+  /** `error` is set if the call failed, for example without a quorum. The other evidence is still useful. */
   | { readonly ok: false; readonly message: string; readonly error?: RpcError };
 
 function failedCall(error: unknown): FetchedDoubts {
@@ -35,7 +35,7 @@ function failedCall(error: unknown): FetchedDoubts {
 }
 
 export interface EvidenceSource {
-  /** Of the device, in the register. */
+  /** The registered name of the device. */
   readonly name: string;
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
   readonly bracket: (when: Question['when']) => Promise<Uint8Array>;
@@ -84,7 +84,9 @@ export interface CurrentDoubts {
   readonly inLog: readonly Doubt[];
 }
 
-/** A cluster that cannot prove its doubts yet still has their causes in its log, and must not say yes in spite of them. */
+/**
+ * Falls back to the log: a cluster that cannot prove its doubts yet still has their causes on record, and the answer must not ignore them.
+ */
 export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
   const { wholeLog } = source;
   const fetched = await source.doubts();
@@ -105,8 +107,8 @@ export async function currentDoubts(source: EvidenceSource, { members }: Genesis
 }
 
 /**
- * Whether a doubts file that is at hand knows more than one that was just fetched: that may come from an old copy of the log, from a
- * node that is behind, or from a cluster that lost a doubt in a recovery. False for a file of another device or cluster.
+ * Whether the doubts file already held is more complete than one just fetched. The fetched file may come from an old copy of the log, a
+ * lagging node, or a cluster that lost a doubt in a recovery. False for a file of another device or cluster.
  */
 export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
   const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
@@ -124,11 +126,14 @@ export interface MomentEvidence extends CurrentDoubts {
   readonly bracket: Uint8Array;
   /** The bracket and the doubts file, as `judgeMoment` takes them. */
   readonly files: readonly Uint8Array[];
-  /** As the source has it. */
+  /** The genesis as the source supplied it. */
   readonly genesisFile: Uint8Array;
 }
 
-/** @param when the time that `asked` names @throws RpcError; ProofError when what the node gave does not hold */
+/**
+ * @param when the time that `asked` names
+ * @throws RpcError; ProofError if the node's answer does not verify
+ */
 export async function evidenceOfMoment(
   source: EvidenceSource,
   asked: Asked,
@@ -137,7 +142,7 @@ export async function evidenceOfMoment(
   const genesisFile = await source.genesisFile();
   const { genesis } = verifyGenesis(genesisFile, nodeVerifier);
   const plain = await source.bracket(when);
-  // After the bracket, so that the file knows every compromise that the bracket shows.
+  // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
   const { fetched, inLog } = await currentDoubts(source, genesis);
   const bracket = fetched.ok ? withDoubt(plain, fetched.file, asked, trustOfGenesis(genesis)) : plain;
   const files = fetched.ok ? [bracket, fetched.file] : [bracket];
@@ -145,8 +150,8 @@ export async function evidenceOfMoment(
 }
 
 /**
- * The bracket with the doubts file in it if a doubt applies to what is asked, otherwise unchanged. Whoever is handed the bracket
- * alone then learns of the doubt, and a verifier that does not know doubts refuses it.
+ * Embeds the doubts file in the bracket if a doubt applies to the query. A recipient of the bracket alone then learns of the doubt, and a
+ * verifier that does not support doubts refuses the bracket.
  */
 export function withDoubt(
   bracket: Uint8Array,

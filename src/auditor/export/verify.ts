@@ -1,6 +1,6 @@
 /**
- * Verifies the folder of ./write.ts offline. The manifest finds what has changed since, and where. Whoever writes a new manifest
- * still cannot change a record or a document: those rest on the genesis. The pages rest on the fingerprint of the manifest alone.
+ * Verifies offline the folder that ./write.ts exports. The manifest shows what has changed since, and where. Records and documents are
+ * proven from the genesis, so a forged manifest cannot hide a change to them. The pages are protected only by the manifest's fingerprint.
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -31,12 +31,12 @@ export interface VerifiedExport {
 
 type Read = (path: string) => Uint8Array;
 
-/** What file managers leave wherever they have looked. */
+/** Files that file managers create in folders that they display. */
 const LITTER = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
 
 /** @throws errors of the file system */
 export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
-  // Only what was found here is ever opened, whatever a list in the folder names.
+  // Only files found here are ever opened, whatever paths a list in the folder names.
   const found = new Map(filesIn(root, '').map((path) => [path.normalize('NFC'), join(root, path)]));
   const read: Read = (path) => {
     const file = found.get(path);
@@ -78,7 +78,7 @@ const filesIn = (root: string, folder: string): readonly string[] =>
         : [];
   });
 
-/** @param check says what is wrong, or throws because the file is not what it should be */
+/** @param check returns the problem or null, and may throw if the file is malformed */
 function faultOf(file: string, check: () => string | null): readonly ExportFault[] {
   try {
     const problem = check();

@@ -1,6 +1,6 @@
 /**
- * The folder for an examiner: the table as pages, each record that it names with its proof, and the documents (docs/reference/formats.md). The
- * manifest is written last, so that a folder which was not finished does not verify.
+ * Exports the folder for an examiner: the compliance table as pages, each record that it cites with its proof, and the documents
+ * (docs/formats.md). The manifest is written last, so that an unfinished folder does not verify.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -27,13 +27,13 @@ export const MANIFEST = 'MANIFEST';
 export interface KeptDocument {
   readonly salt: Uint8Array;
   readonly bytes: Uint8Array;
-  /** A record that names it. */
+  /** The leaf of a record that refers to the document. */
   readonly leaf: number;
 }
 
 export interface Evidence extends ProofSource {
   readonly genesis: Uint8Array;
-  /** Null: it was erased. */
+  /** Resolves to null if the document was erased. */
   document(hash: Uint8Array): Promise<KeptDocument | null>;
 }
 
@@ -63,7 +63,10 @@ class Folder {
   }
 }
 
-/** @param root empty, or not there @throws RpcError, ProofError, errors of the file system */
+/**
+ * @param root a directory that is empty or does not exist yet
+ * @throws RpcError, ProofError, errors of the file system
+ */
 export async function writeExport(root: string, table: Table, evidence: Evidence) {
   const folder = new Folder(root);
   const findings = rowsOf(table).flatMap((row) => row.findings);
@@ -99,7 +102,7 @@ export async function writeExport(root: string, table: Table, evidence: Evidence
   return { records: leaves.size, documents: listed.length, fingerprint: hexOf(sha256(manifest)) };
 }
 
-/** From the daily reports, so that a copy of the log gives the same diagram. They say nothing of sessions, or of the state of a clock. */
+/** Uses the daily reports, so that a copy of the log gives the same diagram. They contain neither sessions nor clock states. */
 function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): ClockDiagramInput {
   return {
     cluster,
@@ -123,7 +126,7 @@ function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): C
   };
 }
 
-/** A name that every file system takes, and that leads nowhere else. Its end says what kind of file it is. */
+/** A name that every file system accepts and that cannot escape the folder. The end is kept, because it holds the extension. */
 const harmless = (name: string): string =>
   Array.from(name.normalize('NFC').replace(/[^\p{L}\p{N}._-]+/gu, '_'))
     .slice(-60)

@@ -1,4 +1,4 @@
-/** The process in which ./auditor.ts has directories verified. */
+/** The child process in which ./auditor.ts verifies directories. */
 
 import { auditDirectory } from './audit.js';
 import type { AuditorAnswer, AuditorQuestion, Verified } from './auditor.js';

@@ -1,9 +1,9 @@
 /**
- * Verification of a copied data directory or a backup, offline: from nothing but its bytes and the genesis that the auditor trusts. This
- * opens it; ./checks.ts says what is checked.
+ * Verifies a copied data directory or a backup offline, using only its bytes and the auditor's trusted genesis. This file opens the
+ * directory, and ./checks.ts checks it.
  *
- * Nothing is written into the directory: the databases are opened on a private copy, because RocksDB starts a log file
- * even when it opens for reading.
+ * Nothing is written into the directory: the databases are opened on a private copy, because RocksDB starts a log file even when it opens
+ * for reading.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,11 +18,11 @@ import { storeFinding, unopened, type DirectoryReport } from './report.js';
 import type { TellProgress } from '../progress.js';
 
 /**
- * Runs in this process, which a storage engine may abort when it meets a damaged table; ./auditor.ts survives that.
+ * Runs in this process, which a storage engine may abort when it reads a damaged table; ./auditor.ts uses a child process to survive that.
  *
- * @param progress told of every leaf
- * @returns a report whatever is in the directory
- * @throws StoreError DIRECTORY_NOT_FOUND when it is no data directory at all
+ * @param progress called for every leaf
+ * @returns a report, whatever the directory contains
+ * @throws StoreError DIRECTORY_NOT_FOUND if it is not a data directory at all
  */
 export async function auditDirectory(
   options: DirectoryAuditOptions,

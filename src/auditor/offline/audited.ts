@@ -1,4 +1,4 @@
-/** A data directory and a backup, as the one thing that ./checks.ts examines. */
+/** Presents a data directory and a backup to ./checks.ts through one interface. */
 
 import type { WitnessState } from '../../audit/storage.js';
 import { asked, type Backup, type DataDirectory, type LedgerToRead } from '../../store/index.js';
@@ -8,14 +8,13 @@ import type { AuditFinding } from '../audit-report.js';
 import { documentFindings } from './backup-audit.js';
 import type { ConsensusLog } from './consensus-log.js';
 
-/** What a data directory and a backup have in common, and what only one of them has. */
 export interface Audited {
-  /** `cluster` null: only the genesis says it. */
+  /** `cluster` is null if only the genesis names the cluster. */
   readonly about: { readonly cluster: string | null } & Record<'node' | 'incarnation' | 'engine', string>;
   readonly genesis: Uint8Array;
   readonly log: ConsensusLog;
   readonly ledger: LedgerToRead;
-  /** Checks of all stored values, by where they lie. Each throws at the first damage. */
+  /** Integrity checks of all stored values, keyed by location. Each throws at the first damage. */
   readonly seals: Readonly<Record<string, () => Promise<unknown>>>;
   readonly witness: () => Promise<WitnessState | null>;
   readonly documents: (genesis: Genesis) => Promise<readonly AuditFinding[]>;
@@ -33,7 +32,7 @@ export const auditedDirectory = ({ identity, genesis, log, ledger, witness }: Da
   ledger,
   seals: { raft: () => log.verifyAll(), ledger: () => ledger.verifyAll() },
   witness: () => asked((done) => witness.load(done)),
-  // A node fetches those that it lacks.
+  // Missing documents are no finding here, because a node fetches them from its peers.
   documents: () => Promise.resolve([]),
 });
 

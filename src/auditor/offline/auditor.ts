@@ -1,7 +1,6 @@
 /**
- * Verification of data directories in a process of its own: a damaged table file can make a storage engine end its
- * process (RocksDB's assertions), which is then the finding. One process serves many verifications, one at a time,
- * and is replaced when it ends.
+ * Verifies data directories in a child process, because a damaged table file can make a storage engine abort (RocksDB's assertions). The
+ * abort is then reported as a finding. One process serves many verifications, one at a time, and is replaced when it exits.
  */
 
 import { fork, type ChildProcess } from 'node:child_process';
@@ -14,14 +13,14 @@ import { unopened, type DirectoryReport } from './report.js';
 import type { TellProgress } from '../progress.js';
 import { withScratch } from './scratch.js';
 
-/** What the process is asked. */
+/** The message to the child process. */
 export interface AuditorQuestion {
   readonly options: DirectoryAuditOptions;
-  /** For all its copies. Removed by who asks: a process that is aborted leaves them behind. */
+  /** The directory for all temporary copies. The parent removes it, because an aborted child cannot. */
   readonly scratch: string;
 }
 
-/** What the process answers. */
+/** The child process's final message. */
 export type AuditorAnswer = { readonly report: DirectoryReport } | { readonly failure: string };
 
 /** Progress: the number of leaves verified so far. */
@@ -29,16 +28,16 @@ export interface Verified {
   readonly verified: number;
 }
 
-/** Something other than the directory went wrong while it was verified. */
+/** The verification failed for a reason unrelated to the directory. */
 export class AuditorError extends Error {
   override readonly name = 'AuditorError';
   readonly code = 'AUDITOR_FAILED';
 }
 
-/** How much of the last output of the process is kept. Unit: characters. */
+/** How many characters are kept from the end of the child's stderr. */
 const MAX_LAST_WORDS = 400;
 
-/** With a full heap V8 aborts like an engine that met damage, and says so many lines before the last one. */
+/** V8 aborts on a full heap just as an engine does on damage. Its message comes many lines before the end of the output. */
 const OUT_OF_MEMORY = /heap out of memory|Allocation failed/;
 
 interface Ended {
@@ -58,7 +57,7 @@ export class DirectoryAuditor {
   readonly #progress: TellProgress;
   #child: Auditor | null = null;
 
-  /** @param progress told at intervals how many leaves are verified */
+  /** @param progress called at intervals with the number of verified leaves */
   constructor(progress: TellProgress = () => undefined) {
     this.#progress = progress;
   }

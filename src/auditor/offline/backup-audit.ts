@@ -1,4 +1,4 @@
-/** The documents and copies of keys in a backup. It has to hold every document: no other node stands behind it. */
+/** Verifies the documents and key copies in a backup. A backup must hold every document, because it has no peer to fetch one from. */
 
 import { AuthorityError } from '../../authority/errors.js';
 import { restoreAuthority } from '../../authority/authority.js';
@@ -10,7 +10,7 @@ import { StoreError, type Backup } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 
-/** Each document that the state names is there, and is what its hash says. That the state is right, the replay shows. */
+/** Checks that each document named in the state exists and matches its hash. The replay verifies the state itself. */
 export async function documentFindings(backup: Backup, genesis: Genesis): Promise<readonly AuditFinding[]> {
   const deps = { verifier: nodeVerifier, statements: statementCodec };
   const held = new Map(backup.head.documents.map((name) => [hexOf(name.hash), name]));

@@ -1,10 +1,10 @@
 /**
- * What is checked of a data directory, once it is open:
+ * The checks of an opened data directory:
  *
- *   1. every small file, seal, tile, bundle, body and entry is what was written (src/store);
- *   2. the leaves make the tree; published checkpoints and the witness were signed for this tree (../checks/ledger-verification.ts);
- *   3. the consensus log, replayed through the same state machine from the birth or from a published snapshot, makes the same
- *      leaves, the image's state byte for byte, and reaches every tree that was cosigned.
+ * 1. Every small file, checksum, tile, bundle, body and entry is intact (src/store).
+ * 2. The leaves hash to the tree for which the published checkpoints and the witness state were signed (../checks/ledger-verification.ts).
+ * 3. Replaying the consensus log, from the genesis or a published snapshot, reproduces the leaves, the state in the ledger image byte for
+ *   byte, and every cosigned tree.
  *
  * A backup is verified in the same way, together with its documents.
  */
@@ -36,7 +36,7 @@ import { commonOf } from '../../authority/records/index.js';
 
 export interface DirectoryAuditOptions {
   readonly path: string;
-  /** The trusted genesis. Null takes the directory's own word for it, which only shows that it fits itself. */
+  /** The trusted genesis. If null, the directory's own genesis is used, which proves only internal consistency. */
   readonly genesis: VerifiedGenesis | null;
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier?: readonly KeptCheckpoint[];
@@ -56,12 +56,12 @@ export class DirectoryAudit {
   readonly #findings: AuditFinding[] = [];
   readonly #earlier: KeptCheckpoints;
   readonly #progress: TellProgress;
-  /** The node began with a snapshot and had not fetched all that stands before it. */
+  /** True if the node started from a snapshot and had not yet fetched all earlier records. */
   #isBeingFilled = false;
   /** Cluster time of the last leaf that a published checkpoint covers. */
   #publishedAt: bigint | null = null;
   readonly #history: HistoryCheck;
-  /** Of the leaves so far, as long as a kept checkpoint lies ahead. */
+  /** The tree edge of the leaves so far, maintained only up to the largest kept checkpoint. */
   readonly #edge = new TreeEdge();
 
   constructor(directory: Audited, { path, genesis, earlier }: DirectoryAuditOptions, progress: TellProgress) {
@@ -178,7 +178,7 @@ export class DirectoryAudit {
       isBeingFilled: this.#isBeingFilled,
     }).finally(() => checkpoints.close());
     for (const { code, where, detail } of report.findings) {
-      // What lies beyond the stored tree is for the replay to reach.
+      // Heads beyond the stored tree are checked by the replay.
       if (!code.startsWith('behind')) this.#find(damage(code, where, detail));
     }
     return report;
@@ -207,12 +207,12 @@ export class DirectoryAudit {
   }
 
   /**
-   * Nobody has signed the records after the last checkpoint, so anybody could have added them. A cluster that commits publishes
-   * within moments: a stopped node has some seconds of such records at most.
+   * The records after the last checkpoint are unsigned, so anybody could have added them. A cluster publishes within moments of committing,
+   * so a stopped node has at most a few seconds of such records.
    */
   #comparePublished(published: number, last: TaiNs | null): void {
     if (published === 0) {
-      // Who signs may stand in a record that was not fetched yet.
+      // The record that names the signers may not have been fetched yet.
       if (!this.#isBeingFilled)
         this.#find(gap('notPublished', 'checkpoint', 'no majority has signed any part of this log'));
       return;
@@ -288,7 +288,7 @@ export class DirectoryAudit {
     this.#findings.push(...bodiesLeftOut(checks));
   }
 
-  /** Undefined on failure, which becomes a finding. @throws what is not about the directory */
+  /** Turns a StoreError into a finding and returns undefined. @throws any other error */
   async #attempt<T>(where: string, work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();

@@ -1,4 +1,4 @@
-/** Promises for reading the consensus log of a copied data directory. */
+/** Promise-based reading of the consensus log of a copied data directory. */
 
 import type { DataDirectory } from '../../store/index.js';
 

@@ -1,4 +1,4 @@
-/** The documents in a copied data directory (src/store/documents.ts). A node removes a damaged one; here nothing is ever changed. */
+/** Reads the documents in a copied data directory (src/store/documents.ts). Unlike a node, this never removes a damaged one. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
-/** @returns a function that gives the size of one in bytes, or 0 if it is not there */
+/** @returns a function that gives a document's size in bytes, or 0 if it is missing */
 export function keptSizes(directory: string): (hash: Uint8Array) => number {
   const folder = join(directory, 'documents');
   const files = new Map(namesIn(folder).map((name) => [name.slice(0, 64), join(folder, name)]));
@@ -19,7 +19,7 @@ export function keptSizes(directory: string): (hash: Uint8Array) => number {
 const namesIn = (folder: string): readonly string[] =>
   existsSync(folder) ? readdirSync(folder).filter((name) => !name.endsWith('.part')) : [];
 
-/** @returns a function that reads one, and throws RpcError NOT_FOUND unless it is there and whole */
+/** @returns a function that reads a document, and throws RpcError NOT_FOUND if it is missing or damaged */
 export function keptDocuments(directory: string) {
   const folder = join(directory, 'documents');
   const salts = new Map(namesIn(folder).map((name) => [name.slice(0, 64), name.slice(65)]));

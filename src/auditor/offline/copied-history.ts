@@ -1,6 +1,6 @@
 /**
- * The newest records of some kind in a copied data directory. Its history says where they are, as far as it has one of this log; the rest
- * of the log is read, from its end and only once. Whether a history leaves anything out, `taactl audit verify` checks.
+ * Finds the newest records that match a filter in a copied data directory. Segment files are used where they belong to this log; the other
+ * segments are read from the log, newest first and only once. `taactl audit verify` checks that the files omit nothing.
  */
 
 import { equalBytes } from '../../base/bytes.js';
@@ -23,10 +23,13 @@ export class CopiedHistory {
   readonly #size: number;
   readonly #length: number;
   readonly #files: StretchFiles;
-  /** By the number of the stretch. */
+  /** Keyed by segment number. */
   readonly #indexes = new Map<number, Promise<Index>>();
 
-  /** @param size of the log that is asked @param length of a stretch */
+  /**
+   * @param size the number of leaves to search
+   * @param length leaves per segment
+   */
   constructor(directory: string, log: Pick<DirectoryLog, 'leaves' | 'page'>, size: number, length = STRETCH) {
     this.#log = log;
     this.#size = size;
@@ -34,7 +37,7 @@ export class CopiedHistory {
     this.#files = new StretchFiles(historyIn(directory), length);
   }
 
-  /** Ascending. */
+  /** The results are in ascending order. */
   async newest({
     filter,
     limit,
@@ -68,7 +71,7 @@ export class CopiedHistory {
       return found.leavesAbout(filter);
     } catch (error) {
       if (!isDamage(error)) throw error;
-      // Another question may have found the damage first.
+      // Another query may have found the damage first.
       if (this.#indexes.get(number) === index) this.#indexes.set(number, this.#read(number));
       return this.#leavesIn(number, filter);
     }

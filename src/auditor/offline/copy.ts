@@ -35,14 +35,14 @@ const notReadable = (file: string, cause: unknown): StoreError =>
     cause,
   );
 
-/** The index first: of a running node the copied tree is then the newer one, and has all that the index speaks of. */
+/** The index is copied before the tree, so that with a running node the tree is newer and holds everything that the index refers to. */
 const databases = ['raft', 'ledger/index', 'ledger/tree'];
 const files = ['VERSION', 'identity', 'genesis', 'guard', 'witness'];
 
 /**
- * Tables never change once written, so hard links suffice on the same volume; everything else is copied. Synchronously: this
- * process has nothing else to do, and waking a thread for each step costs more than the step.
- * @throws StoreError DIRECTORY_UNUSABLE for what this account may not read: skipped, it would look lost
+ * Tables never change once written, so hard links suffice on the same volume; everything else is copied. The work is synchronous, because
+ * this process has nothing else to do and waking a thread costs more than each step.
+ * @throws StoreError DIRECTORY_UNUSABLE for a file that this account may not read; if skipped, it would look lost
  */
 export function copyInto(copy: string, path: string): void {
   for (const name of files) {

@@ -1,6 +1,6 @@
 /**
- * A node writes its records into the ledger a moment after they are committed. If it was killed, the last ones are only in its
- * consensus log, and are made from that again. What no published checkpoint covers is left out: it may never have been committed.
+ * Recreates the last records from the consensus log. A node writes records into the ledger shortly after they are committed, so those of a
+ * killed node may be missing there. Records that no published checkpoint covers are left out, because they may never have been committed.
  */
 
 import type { Ledger } from '../../audit/ledger.js';
@@ -19,8 +19,9 @@ export interface LedgerState {
 }
 
 /**
- * Adds what is missing up to a published tree.
- * @returns the bodies that belong to it, by hash (hex); null if the log does not lead to that tree: do not use the state any more then
+ * Replays entries until the ledger reaches a published tree.
+ * @returns the bodies of the added records, by hash (hex); null if the log does not lead to that tree, in which case the state must be
+ * discarded
  * @throws StoreError when the log cannot be read
  */
 export async function addLastRecords(

@@ -25,7 +25,7 @@ const PAGE = 256;
 /** What can be read of a log without a running node. */
 export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
 
-/** With the devices on the register, because people know their names and the log only ids. */
+/** Includes the registered devices, because people know them by name and the log has only ids. */
 interface CopiedLog extends DirectoryLog {
   readonly devices: readonly NamedDevice[];
   /** The state at the end of the log. */

@@ -52,7 +52,7 @@ export function unopened(finding: AuditFinding): DirectoryReport {
   };
 }
 
-/** Not damage, but conditions under which nothing can be verified; the operator can remove them. */
+/** Errors that prevent verification but are not damage. The operator can remove their causes. */
 const cannotSay: readonly StoreErrorCode[] = [
   'BACKUP_NOT_FOUND',
   'BACKUP_NEWER_VERSION',
@@ -65,11 +65,11 @@ const cannotSay: readonly StoreErrorCode[] = [
   'ENGINE_UNAVAILABLE',
 ];
 
-/** @throws what is not about the directory */
+/** @throws the error itself if it is not a StoreError */
 export function storeFinding(error: unknown, copy: string, path: string): AuditFinding {
   if (!(error instanceof StoreError)) throw error;
   const text = error.message.replaceAll(copy, path);
-  // It has an identity, so it is a data directory: its VERSION is lost.
+  // It has an identity file, so it is a data directory that has lost its VERSION.
   if (error.code === 'DIRECTORY_NOT_FOUND') return damage('DIRECTORY_DAMAGED', join(path, 'VERSION'), text);
   return cannotSay.includes(error.code) ? gap(error.code, path, text) : damage(error.code, path, text);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { openScratch, StoreError, type Scratch } from '../../store/index.js';
 
 /**
- * @param ending ends what may still write there, before the directory is removed
+ * @param stopWriters stops anything that may still write there, before the directory is removed
  * @throws StoreError DIRECTORY_UNUSABLE
  */
 export async function withScratch<T>(

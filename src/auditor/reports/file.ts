@@ -1,4 +1,4 @@
-/** A report as one of the files that people ask for. */
+/** Renders a report in the requested file format. */
 
 import type { MonthlyReport } from '../../report/core/format.js';
 import type { DerivedReport } from '../../report/derive.js';
@@ -19,7 +19,7 @@ export interface FileWanted {
   readonly issuer?: string | undefined;
 }
 
-/** Names as they are now: a later record may have changed them. */
+/** The present names, which a later record may have changed. */
 export async function namesIn(log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> {
   const { names, language } = await namesInLog(log.upTo(log.size), log.body, report, subjectOf);
   return { names: { ...names, issuer: (await log.issuer()) || names.issuer }, language };
@@ -27,7 +27,7 @@ export async function namesIn(log: Reports, report: MonthlyReport): ReturnType<t
 
 export interface Rendered {
   readonly contents: Uint8Array | string;
-  /** What the file cannot show as it is; null if there is nothing. */
+  /** A warning about characters that the file cannot show; null if there are none. */
   readonly warning: string | null;
 }
 

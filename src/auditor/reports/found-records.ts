@@ -1,11 +1,11 @@
-/** Records of some types, as the history of a node finds them: to read the whole log for them takes hours after some years. */
+/** Finds records by type through a node's history index. Scanning the whole log would take hours after some years. */
 
 import type { LogReader } from '../../operator/log-reader.js';
 import type { PlacedLeaf, ReportLog } from '../../report/derive.js';
 import { firstAt } from '../../report/scan.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
-/** @param scanned the same log; it is read where no node has a history ready */
+/** @param scanned the same log, scanned as a fallback if no node has its history ready */
 export const withFoundRecords = (scanned: ReportLog, reader: Pick<LogReader, 'find'>): ReportLog => ({
   ...scanned,
   records: async function* (types, from) {

@@ -1,4 +1,4 @@
-/** One report as a file: derived from the log for those who may read that, signed by its receipt for a subscriber's people. */
+/** Gets one report as a file: staff derive it from the log, and a subscriber's people fetch it with its receipt. */
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { decodeReport, reportHash } from '../../report/core/format.js';
@@ -11,7 +11,7 @@ import { CliError, exitCodes } from '../../operator/errors.js';
 import { reportsIn, type ReportRecord, type Reports } from './log.js';
 import { ownNames, ownReport, type WantedReport } from './own-reports.js';
 
-/** @throws CliError if there is none */
+/** @throws CliError if there is no such report */
 export async function recordWanted(
   log: Reports,
   { subscriber: of, month: on, number: wanted }: WantedReport,
@@ -27,7 +27,7 @@ export async function recordWanted(
   );
 }
 
-/** Derives it anew from the log up to the leaf that the record names. */
+/** Derives the report again from the log, up to the size that the record names. */
 export async function derivedAgain(log: Reports, record: ReportRecord): Promise<DerivedReport> {
   const { deriveReport } = await import('../../report/derive.js');
   const derived = await deriveReport(log.upTo(record.size), record);
@@ -52,13 +52,13 @@ export const fileNameOf = ({ subscriber, month }: WantedReport, number: number, 
 
 interface Obtained extends Rendered {
   readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
-  /** What signs these contents, if anything does. */
+  /** The receipt that signs these contents; null if there is none. */
   readonly receipt: Uint8Array | null;
 }
 
 export async function fromLog(log: Reports, wanted: WantedReport, as: FileWanted): Promise<Obtained> {
   const record = await recordWanted(log, wanted);
-  // What a second site has confirmed need not be derived a third time, which means reading the whole month.
+  // A report that a second site has confirmed need not be derived a third time, which would read the whole month.
   const file = record.confirmedBy === null ? null : await log.document(record.document);
   const derived =
     file === null

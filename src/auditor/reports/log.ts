@@ -16,11 +16,11 @@ export interface Reports {
   readonly body: ReadBody;
   /** The name under which the node mails reports; empty if it has none, and for a copied directory. */
   readonly issuer: () => Promise<string>;
-  /** A file as the nodes keep it; null where it cannot be had so. */
+  /** Fetches a document that the nodes keep; null if it is unavailable. */
   readonly document: (hash: Uint8Array) => Promise<Uint8Array | null>;
 }
 
-/** Leaves that a node sends at once. */
+/** How many leaves a node sends in one response. */
 const PAGE = 256;
 
 export async function reportsAt(connection: Connection): Promise<Reports> {
@@ -34,14 +34,14 @@ export async function reportsAt(connection: Connection): Promise<Reports> {
     ...scanned,
     issuer: async () => (await connection.call('GetStatus', {})).value.reportIssuer,
     upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
-    // Whatever keeps it back, the report can still be derived.
+    // Any failure is harmless, because the report can still be derived.
     document: (hash) => fetchDocument(connection, hash).catch(() => null),
   };
 }
 
 export async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Promise<Reports> {
   const { scannedLog } = await import('../../report/scan.js');
-  // One leaf is asked for while a time is sought; otherwise as many as an answer holds.
+  // A search by time reads single leaves; everything else reads whole pages.
   const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);
   return {
     size: await log.size(),
@@ -67,14 +67,14 @@ export interface ReportRecord {
   readonly node: string;
   readonly hash: Uint8Array;
   readonly size: number;
-  /** By which nodes keep the file. */
+  /** The hash under which the nodes keep the file. */
   readonly document: Uint8Array;
   confirmedBy: string | null;
   confirmedLeaf: number | null;
   disputedBy: string | null;
 }
 
-/** In the order in which they were made. */
+/** All reports on record, oldest first. */
 export async function reportsIn(log: Reports): Promise<readonly ReportRecord[]> {
   const found = new Map<number, ReportRecord>();
   const types = ['report', 'reportConfirmed', 'reportDisputed'];

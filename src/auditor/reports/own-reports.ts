@@ -1,4 +1,6 @@
-/** Reports as the people of a subscriber get them. They cannot derive one from the log, so a node gives the file, and its receipt signs it. */
+/**
+ * Fetches reports for a subscriber's people. They cannot derive one from the log, so a node sends the file with the receipt that signs it.
+ */
 
 import { decodeDetails } from '../../authority/subscribers/details.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
@@ -65,7 +67,7 @@ export function requireSigned(
   throw refusal(`this is another report: number ${number} of ${subscriber} on ${formatMonth(month)}`);
 }
 
-/** Fetched and verified. */
+/** Fetches a report and verifies its receipt. */
 export async function ownReport(
   connected: Connected,
   wanted: WantedReport,
@@ -109,7 +111,10 @@ export async function ownNames(
   return { names, language: details?.language ?? 'ja' };
 }
 
-/** Null if it is not kept any more. @throws CliError if it is not what the hash names */
+/**
+ * Null if the body is no longer kept.
+ * @throws CliError if the body does not match the hash
+ */
 async function bodyOf({ connection }: Connected, hash: Uint8Array): Promise<Uint8Array | null> {
   try {
     const { value, node } = await connection.call('GetBody', { hash });

@@ -1,26 +1,26 @@
 /**
- * How many people must sign an order, and who they are: one rule for apply and for auditors. It holds against one stolen key, whoever
- * acts first.
+ * Decides how many people must sign an order, and who may. Apply and auditors share these rules, which withstand one stolen key no matter
+ * who acts first.
  *
  * - Nobody votes on an order about themselves.
- * - A suspension that one person signed where more are asked takes effect, but is unconfirmed: until others have signed it, too, whom
- *   it concerns still votes on orders about people. So a thief cannot first put out all who would outvote the thief.
- * - Nobody is suspended without whom the others could not go on, unless as many sign as for any other permission.
+ * - If several signatures are required, a suspension signed by one person takes effect but is unconfirmed: until others sign it too, the
+ *   suspended person still votes on orders about people. So a thief cannot begin by suspending all who could outvote them.
+ * - Suspending a person without whom the others could not approve orders takes as many signatures as a permission.
  *
- * A number that a cluster's people cannot reach counts only as far as they can; otherwise nobody could order anything any more.
+ * The required number is capped at the number of eligible people; otherwise no order could be given any more.
  */
 
 import { personNamed, type People, type Person } from '../../verify/members/people.js';
 import type { PersonOrder } from '../../verify/members/person-orders.js';
 import type { Approval, Approvals } from '../model.js';
 
-/** One signature is enough. Administrators decide about an order that waits from when it was not. */
+/** One signature is enough. Administrators vote on orders that began to wait while more signatures were required. */
 export const ALONE: Approval = { signatures: 1, roles: ['admin'] };
 
-/** What is asked about an order. */
+/** The approval that an order requires. */
 export interface Question {
   readonly approval: Approval;
-  /** The order that it is, if it is about a person. */
+  /** The order itself if it is about a person; otherwise null. */
   readonly about: PersonOrder | null;
 }
 
@@ -31,13 +31,13 @@ export const mayApprove = (person: Person, { approval, about }: Question): boole
   person.name !== about?.name &&
   (!person.suspended || (person.unconfirmed === true && about !== null));
 
-/** Who can approve what `by` proposes. */
+/** The people who may approve an order that `by` proposes. */
 export const approversOf = (question: Question, people: People, by: string): People =>
   people.filter((person) => person.name !== by && mayApprove(person, question));
 
 export function signaturesNeeded({ approval, about }: Question, people: People, by: string): number {
-  // Whom the order is about counts, although they have no vote: otherwise one of two could take the other's place. Only who is to be
-  // restored does not: the last who is left must be able to call the others back.
+  // The person whom the order is about is counted despite having no vote; otherwise one of two people could replace the other. A person who
+  // is being restored is not counted, because the last active person must be able to restore the others.
   const isRestored = (name: string): boolean => about?.command === 'restorePerson' && about.name === name;
   const others = people.filter(
     (person) =>
@@ -61,10 +61,10 @@ export function isGraveSuspension(name: string, people: People, approvals: Appro
   const { permits = ALONE } = approvals;
   const person = personNamed(people, name);
   if (person === undefined || permits.signatures === 1) return false;
-  // It confirms the one before.
+  // Suspending the person again confirms the earlier suspension.
   if (person.suspended) return person.unconfirmed === true;
   const rest = people.filter((other) => other !== person);
-  // Only administrators propose to restore somebody, and the last of them cannot be suspended.
+  // Only administrators can propose to restore a person, and the last administrator cannot be suspended.
   const isLastButOne =
     person.role === 'admin' &&
     rest.filter(({ role, suspended }) => role === 'admin' && !suspended).length < 2;
@@ -72,8 +72,8 @@ export function isGraveSuspension(name: string, people: People, approvals: Appro
 }
 
 /**
- * Whether a suspension leaves a vote on orders about people, until others have signed it, too.
- * @param hasWaited whether it had to wait for its signatures
+ * Whether the suspended person keeps a vote on orders about people until others have signed the suspension too.
+ * @param hasWaited whether the order had to wait for its signatures
  */
 export function isUnconfirmed(
   order: PersonOrder,
@@ -87,7 +87,7 @@ export function isUnconfirmed(
     order.command === 'suspendPerson' &&
     !hasWaited &&
     permits.signatures > 1 &&
-    // Whoever gives up their own key has no doubt about it.
+    // People who suspend themselves need no confirmation.
     order.name !== by &&
     person !== undefined &&
     hasRole(person, permits)

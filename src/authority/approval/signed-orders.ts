@@ -1,6 +1,6 @@
 /**
- * Judges the orders that people signed. Invariants of this file: a signed statement takes effect at most once, only in its own
- * cluster, only before it expires, and only if the signer's role allows it.
+ * Verifies and applies the orders that people signed. Invariants: a signed statement takes effect at most once, only in its own cluster,
+ * only before it expires, and only if the signer's role allows it.
  */
 
 import { taiNs, NS_PER_S, type TaiInterval, type TaiNs } from '../../time/types.js';
@@ -28,12 +28,9 @@ import { MAX_STATEMENTS, nonceKey, type State, type StatementMemory } from '../s
 import type { Turn } from '../apply-context.js';
 import { carryOut, endOvertaken, propose, signaturesFor, voteOn } from './waiting-orders.js';
 
-/**
- * How far ahead a statement may expire. Also how long after its expiry a stop order may be recorded that was carried
- * out in time.
- */
+/** How far ahead a statement may expire. Also how long after its expiry a stop order that was executed in time may still be recorded. */
 export const MAX_LIFE = 86_400n * NS_PER_S;
-/** The latest instant that an image of the state can hold. */
+/** The latest instant that a snapshot can hold. */
 const LAST_INSTANT = taiNs((1n << 63n) - 1n);
 
 export function applySigned(turn: Turn, signed: OrderCommand): CommandOutcome {
@@ -55,7 +52,7 @@ function readSigned(state: State, verifier: SignatureVerifier, signed: OrderComm
   const message = orderToBeSigned(signed.statement);
   if (!verifier.verify(algorithm, signer.spki, message, signed.signature)) return no('SIGNATURE_INVALID');
   const read = parse(() => orderIn(signed.statement, state.version));
-  // After the signature: only the holder of the key learns that the person is suspended.
+  // Checked after the signature, so that only the holder of the key learns that the person is suspended.
   const mayVote = signer.unconfirmed === true && read.ok && 'waiting' in read.value.order;
   if (signer.suspended && !mayVote) return no('SIGNER_SUSPENDED');
   if (!read.ok) return no('MALFORMED', `the statement cannot be read: ${read.error.code}`);
@@ -95,13 +92,13 @@ function lastUse({ order, expires }: OrderStatement): TaiNs {
 }
 
 /**
- * From version 6 on a node acts on no order that lives longer than others may. So two days after any moment every stop
- * that was carried out at it is on record, or never will be.
+ * From version 6 on, a delayed stop order has the same maximum lifetime as any other order. So two days after any moment, every stop that
+ * was executed at that moment is either recorded or never will be.
  */
 const isTooLong = ({ expires }: OrderStatement, happened: TaiInterval, { version }: State): boolean =>
   version >= 6 && expires - happened.latest > MAX_LIFE;
 
-/** For a stop order that a node carried out before it could be committed, the time of that act counts. */
+/** For a stop order that a node executed before it could be committed, the time of execution counts. */
 function isExpired(statement: OrderStatement, { time, happened }: Turn): boolean {
   if (happened === undefined) return statement.expires <= time;
   return statement.expires <= happened.earliest || lastUse(statement) <= time;
@@ -144,7 +141,7 @@ function applyStatement(
 
 const startOf = ({ happened, time }: Turn): TaiNs => happened?.earliest ?? time;
 
-/** One node may have committed a stop order that another one had carried out earlier, without being able to say so. */
+/** Backdates a committed stop order if another node had executed it earlier but could not commit it at the time. */
 function rememberEarlier(
   turn: Turn,
   signed: OrderCommand,
@@ -168,7 +165,7 @@ function rememberEarlier(
   state.statements.set(nonceKey(nonce), { ...remembered, since: happened.earliest });
 }
 
-/** Each person has a limit of their own, so that nobody can keep the others from ordering anything. */
+/** The limit on statements is per person, so that nobody can block the orders of others. */
 function rememberedOf({ name }: Person, { statements }: State): number {
   let count = 0;
   for (const { signer } of statements.values()) if (signer === name) count++;

@@ -1,10 +1,9 @@
 /**
- * Orders that need more than one signature: they are on record as proposed and wait in the state. Others approve or reject them, by
- * orders of their own over the hash of the waiting statement. With the last signature the order is judged and carried out in that very
- * entry. Its record holds the first signature and names the proposal, from which an auditor finds the others.
+ * Orders that need more than one signature are recorded as proposed and wait in the state. Other people approve or reject them with orders
+ * that name the hash of the waiting statement. The entry with the last signature also checks and executes the order. The order's record
+ * holds the first signature and names the proposal, from which an auditor finds the other signatures.
  *
- * An order ends without effect with one rejection, when its proposer withdraws it, after a week, and when another one overtakes it
- * (`endedBy`).
+ * A waiting order ends without effect when it is rejected once, withdrawn, a week old, or superseded by another order (`lapseCausedBy`).
  */
 
 import { taiNs, NS_PER_S } from '../../time/types.js';
@@ -32,10 +31,10 @@ import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { MAX_WAITING, MAX_WAITING_EACH, type State, type WaitingOrder } from '../state.js';
 import { RecordTooLong, type Turn } from '../apply-context.js';
 
-/** It outlasts a long weekend. */
+/** How long an order waits for approval: long enough to outlast a long weekend. */
 export const WAITS = 7n * 86_400n * NS_PER_S;
 
-/** Files that may be attached to the waiting orders of one person, in bytes. */
+/** The total size of the files attached to one person's waiting orders, in bytes. */
 export const MAX_ATTACHED_EACH = MAX_BODY / 4;
 
 const ask = ({ policy, people }: State, order: Order, hasWaited: boolean): Question =>
@@ -72,7 +71,7 @@ export function propose(
     ...(beside === null ? {} : { statement: undefined, statementHash: beside.hash }),
   });
   if (beside !== null) turn.bodies.push(beside);
-  // Those who approve it must be able to read it.
+  // The body is stored now, because the approvers must be able to read it.
   const hash = detailsOf(order);
   if (hash !== null) turn.bodies.push({ hash, salt: bodySalt, bytes: body });
   if (names !== null) keepNames(state.register.names, names);
@@ -80,7 +79,10 @@ export function propose(
   return accept(leaf);
 }
 
-/** They are kept even if the order is rejected. Nobody has judged the body yet, and evidence must not become erasable by such an order. */
+/**
+ * The personal data in the body, which is stored even if the order is rejected. The body has not been validated yet, so it is decoded here:
+ * otherwise such an order could make evidence erasable.
+ */
 const namesIn = (order: Order, body: Uint8Array): KeptNames | null =>
   order.command === 'setSubscriber' && order.details !== null && decodeDetails(body) !== null
     ? { hash: order.details, subscriber: order.subscriber }
@@ -101,7 +103,7 @@ function noRoomFor(body: Uint8Array, by: string, waiting: readonly WaitingOrder[
     : null;
 }
 
-/** See `Given.vote`. */
+/** See `OrderContext.vote`. */
 export function voteOn(
   turn: Turn,
   digest: Uint8Array,
@@ -147,7 +149,7 @@ function faultOfVote(
   return vote === 'approved' && approvedBy.includes(by.name) ? refuse('SIGNED_ALREADY') : null;
 }
 
-/** As if it had been ordered now. If it is refused, the refusal is the answer to the last who approved it, and the order is gone. */
+/** Executes the order as if it had been given now. If it is refused, the last approver gets the refusal and the order is dropped. */
 function carryOutWaiting(turn: Turn, order: Order, nonce: Uint8Array, waiting: WaitingOrder): CommandOutcome {
   const { signed, body, bodySalt, leaf } = waiting;
   const by = personNamed(turn.state.people.known, signed.signer);
@@ -161,20 +163,19 @@ function carryOutWaiting(turn: Turn, order: Order, nonce: Uint8Array, waiting: W
   }
 }
 
-/** Carries out an order that has its signatures. */
+/** Executes an order that has all its signatures. */
 export function carryOut(turn: Turn, order: Order, submitted: Submitted): CommandOutcome {
   const outcome = obey(turn, order, submitted);
   if (outcome.ok) endOvertaken(turn, order);
   return outcome;
 }
 
-/** Ends the waiting orders that one that takes effect now overtakes. */
+/** Ends the waiting orders that `order` supersedes. */
 export const endOvertaken = (turn: Turn, order: Order): void =>
   end(turn, ({ signed, approvedBy }) =>
     endedBy(order, orderIn(signed.statement).order, [signed.signer, ...approvedBy]),
   );
 
-/** Ends the orders whose time has passed. */
 export const lapseWaiting = (turn: Turn): void =>
   end(turn, ({ until }) => (until <= turn.time ? 'EXPIRED' : null));
 

@@ -1,4 +1,4 @@
-/** Orders that wait for more signatures, as nodes tell people of them. */
+/** A read-only view of the orders that wait for more signatures, as nodes show them to people. */
 
 import { hexOf } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';

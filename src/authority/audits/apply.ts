@@ -1,8 +1,7 @@
 /**
- * The life of an audit: measured → confirmed → issued, or an outcome without a certificate. Invariants of this file:
- * the audits of a device are numbered 1…n, without a gap except at a recovery; each has exactly one outcome; a request leads to exactly one
- * audit; a certificate is accepted only if it states the committed facts and is signed with the registered key of the
- * node that measured.
+ * Applies the steps of an audit: measured → confirmed → issued, or an outcome without a certificate. Invariants: the audits of a device are
+ * numbered 1…n, without a gap except at a recovery; each has exactly one outcome; a request leads to exactly one audit; a certificate is
+ * accepted only if it states the committed facts and is signed with the registered key of the node that measured.
  */
 
 import { taiNs, type ClockState } from '../../time/types.js';
@@ -77,8 +76,8 @@ export function applyMeasure(turn: Turn, { facts }: Of<'measure'>): CommandOutco
 }
 
 /**
- * A session begins with its first request that the device has signed, not when a node says that the device opened it: one
- * node could claim so many that the real ones are forgotten.
+ * A session begins with its first request signed by the device, not when a node reports that it was opened. Otherwise one node could report
+ * so many sessions that the real ones are evicted.
  */
 function sessionOf({ node }: Turn, { sessions }: DeviceState, facts: MeasurementFacts): SessionState {
   const known = sessions.find(({ id }) => equalBytes(id, facts.session));
@@ -296,7 +295,7 @@ export function applyVoid(turn: Turn, command: Of<'void'>): CommandOutcome {
   return accept(voidAudit(turn, audit, command.reason));
 }
 
-/** Voids audits whose deadline has passed. Runs before the command of an entry, which comes too late for them. */
+/** Voids the audits whose deadline has passed. Runs before the entry's command, which is too late to save them. */
 export function expireAudits(turn: Turn): void {
   const { state, time } = turn;
   if (state.nextDeadline === null || time < state.nextDeadline) return;
@@ -305,7 +304,7 @@ export function expireAudits(turn: Turn): void {
   }
 }
 
-/** When a node's clock can no longer be trusted, what it measured and has not certified yet is void. */
+/** Voids a node's uncertified measurements when its clock can no longer be trusted. */
 export function voidForClock(turn: Turn, to: ClockState): void {
   const reason = to === 'acquiring' ? null : clockReason(to);
   if (reason === null) return;
@@ -336,7 +335,7 @@ export function voidForStop(turn: Turn, devices: ReadonlySet<string>): void {
     voidAudit(turn, audit, 'CLIENT_STOPPED');
 }
 
-/** A key of the device was suspended, so what it signed is not certified: somebody else may have its private key. */
+/** Voids the audits that were signed with a suspended key of the device, because somebody else may have that key. */
 export function voidForKey(turn: Turn, device: Device): void {
   const keys = keysInUse(device);
   const isSafe = (audit: Audit): boolean => keys.length > 0 && isSigned(turn, audit, keys);

@@ -1,4 +1,4 @@
-/** The keys of devices: what becomes of one that is suspended, restored, or known to somebody else. */
+/** Suspends, restores and revokes the keys of devices. */
 
 import { equalBytes } from '../../base/bytes.js';
 import { compareKeys } from '../../base/cbor.js';
@@ -11,7 +11,7 @@ import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { restricted, restrictionFields } from './standing.js';
 import type { Turn } from '../apply-context.js';
 
-/** A key that somebody else may have is compromised, also when it is suspended already, and never restored. */
+/** Changes the status of a key. A suspended key can still become compromised; a compromised key is never restored. */
 export function judgeCredential(
   turn: Turn,
   { device, spki }: { readonly device: string; readonly spki: Uint8Array },
@@ -42,7 +42,10 @@ export function judgeCredential(
   return accept(leaf);
 }
 
-/** A key may serve several devices. Whoever has stolen it has it for all of them. @param order leaf of the record that holds the order */
+/**
+ * Revokes a compromised key on all other devices that use it.
+ * @param order the leaf of the order's record
+ */
 export function refuseElsewhere(
   turn: Turn,
   { spki, reason }: { readonly spki: Uint8Array; readonly reason: string },
@@ -51,7 +54,7 @@ export function refuseElsewhere(
   const { state } = turn;
   const isMeant = (key: Credential): boolean => !key.compromised && equalBytes(key.spki, spki);
   const concerned = [...state.devices].filter(([, { device }]) => device.credentials.some(isMeant));
-  // A restored state has them in another order.
+  // Sorted, because a state restored from a snapshot iterates in a different order.
   for (const [device, entry] of concerned.sort(([a], [b]) => compareKeys(a, b))) {
     turn.record('credential', {
       device,

@@ -1,4 +1,4 @@
-/** Devices and their audits in an image of the state. They make up nearly all of it. */
+/** Encodes and decodes devices and their audits, which make up nearly all of a snapshot. */
 
 import { durNs, taiNs, type DurNs } from '../../time/types.js';
 import { encodeOnce, type CborInput, type CborObject, type EncodedCbor } from '../../base/cbor.js';
@@ -42,8 +42,8 @@ export function deviceBody({ device, sessions, recent }: DeviceState): CborObjec
 }
 
 /**
- * Little of the state is new since the last image, so what rarely changes is encoded only once. This is safe because values of the
- * state are replaced, never modified.
+ * Caches the encoding of a value, because little changes between snapshots. This is safe because values of the state are replaced, never
+ * modified.
  */
 function encodedOnce<T extends object>(body: (value: T) => CborInput): (value: T) => EncodedCbor {
   const known = new WeakMap<T, EncodedCbor>();

@@ -1,10 +1,10 @@
 /**
- * What the measuring node has to do next. This follows from the replicated state alone, so a node that restarts in the
+ * Decides the measuring node's next step for each audit. The step follows from the replicated state alone, so a node that restarts in the
  * middle of the pipeline continues exactly where it was.
  *
- * A measurement can only be confirmed in the run and the clock epoch that made it, by a later sample of the reference
- * or by two later rounds in which a majority of the clocks agreed. That shows that the clock was right before and after
- * the measurement. A confirmed audit depends only on committed facts, and any later run may sign it.
+ * A measurement can only be confirmed in the run and the clock epoch that made it, by a later sample of the reference or by two later
+ * rounds in which a majority of the clocks agreed. That shows that the clock was right before and after the measurement. A confirmed audit
+ * depends only on committed facts, and any later run may sign it.
  */
 
 import type { Authority, IssuanceStep } from '../api.js';
@@ -23,10 +23,10 @@ export interface IssuingClock {
   readonly mayIssue: boolean;
 }
 
-/** The first may have begun before the measurement ended; the second began after it. */
+/** Two rounds are needed, because the first may have begun before the measurement ended. */
 export const ROUNDS_TO_CONFIRM = 2;
 
-/** What confirms a measurement in the state of this clock, or null. The caller must check that the run is the same. */
+/** How this clock state confirms the measurement, or null if it does not. The caller must check that the run is the same. */
 export function confirmedBy(
   how: ConfirmBy,
   facts: Pick<MeasurementFacts, 'clockEpoch' | 'clockSamples' | 'peerRounds'>,
@@ -37,7 +37,7 @@ export function confirmedBy(
   return how === 'peers' && clock.peerRounds >= facts.peerRounds + ROUNDS_TO_CONFIRM ? 'peers' : null;
 }
 
-/** The steps to take now, oldest audit first. `alreadyAsked` excludes steps that are under way. */
+/** The steps to take now, oldest audit first. `isInFlight` excludes steps that are under way. */
 export function nextSteps(
   authority: Authority,
   node: string,

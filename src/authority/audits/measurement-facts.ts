@@ -1,4 +1,4 @@
-/** The facts of a measurement as commands, records and snapshots hold them. */
+/** Encodes and decodes the facts of a measurement for commands, records and snapshots. */
 
 import { clockStates, leapStates, peerVerdicts, referenceAnomalies } from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
@@ -57,8 +57,8 @@ function readSample(value: CborValue, path: string): AuditSample {
 const MAX_SPAN = (1n << 63n) - MAX_LENGTH;
 
 /**
- * Whether the difference of the clocks and the round trip of an exchange fit into 64 bits. Otherwise the verdict could
- * be written into an image of the state that no node could read any more.
+ * Whether the clock difference and the round trip of an exchange fit into 64 bits. Otherwise the verdict could produce a snapshot that no
+ * node can read.
  */
 export const isJudgeable = ({ t1, t2, t3, t4 }: AuditSample): boolean =>
   [t1, t2, t3, t4].every(isInstant) &&

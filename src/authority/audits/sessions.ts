@@ -1,4 +1,4 @@
-/** What nodes saw of registered devices: sessions, and that they obeyed a stop order. */
+/** Applies what nodes report about devices: opened and closed sessions, and acknowledgements of stop orders. */
 
 import { equalBytes } from '../../base/bytes.js';
 import { isStopSigned } from '../../verify/device-statements.js';
@@ -32,7 +32,7 @@ export function openSession(turn: Turn, command: Of<'sessionOpen'>): CommandOutc
   return accept(leaf);
 }
 
-/** Only recorded. The session is kept, so that its requests still take effect only once. */
+/** Only records the closing. The session stays in the state, so that its requests still take effect only once. */
 export function closeSession(turn: Turn, command: Of<'sessionClose'>): CommandOutcome {
   const { device, session, reason } = command;
   return accept(turn.record('sessionClosed', { device, session, reason }));

@@ -43,7 +43,7 @@ export interface StatementCodec {
   toBeSigned(content: Uint8Array, signerCertificate: Uint8Array): Uint8Array;
   /** The certificate, from content and signature. */
   assemble(content: Uint8Array, signerCertificate: Uint8Array, signature: Uint8Array): Uint8Array;
-  /** The certificate of the key that signed this one, which it contains. */
+  /** Extracts the signer's X.509 certificate from an audit certificate. */
   signerOf(der: Uint8Array): Uint8Array;
   /** Whether `der` is the certificate over exactly this content, signed by this certificate's key. Never throws. */
   check(
@@ -56,9 +56,9 @@ export interface StatementCodec {
   /** The key of a certificate, DER SubjectPublicKeyInfo; null if it cannot be read. Never throws. */
   keyOf(signerCertificate: Uint8Array): Uint8Array | null;
   /**
-   * Why statements of a new member would not verify, or null. Never throws.
-   * @param time cluster time at which the chain of its certificate must be valid. Null: when the certificate begins, or
-   *   when the cluster was created, whichever is later
+   * Why the statements of a new member would not verify, or null. Never throws.
+   * @param time the cluster time at which its certificate chain must be valid; null for the later of the certificate's start and the
+   * cluster's creation
    */
   memberFault(
     member: Member,
@@ -68,7 +68,7 @@ export interface StatementCodec {
   ): string | null;
 }
 
-/** The form of docs/reference/formats.md: our schema in CMS SignedData. */
+/** The format in docs/formats.md: this project's schema inside CMS SignedData. */
 export const statementCodec: StatementCodec = {
   encode: encodeStatement,
   toBeSigned: statementToBeSigned,
@@ -96,7 +96,7 @@ const isTlsKey = (algorithm: string): boolean => isAllowed(algorithm, 'tls');
 /** What a statement needs in addition to the audit. */
 export interface StatementContext {
   readonly clusterId: string;
-  /** Of the measuring node. */
+  /** The site of the measuring node. */
   readonly site: string;
   readonly device: Pick<Device, 'subscriber'>;
 }
@@ -172,7 +172,7 @@ export function statementOf(audit: Audit, context: StatementContext): TimeAuditS
   };
 }
 
-/** Null if a part of it is missing: what the node said of the reference is optional. */
+/** Null if the audit is unconfirmed, or its facts lack the optional `anomaly`. */
 function confirmationOf({ confirmedBy, facts }: Audit): ClockConfirmation | null {
   if (confirmedBy === null || facts.anomaly === undefined) return null;
   return { by: confirmedBy, peers: facts.peers, anomaly: facts.anomaly };

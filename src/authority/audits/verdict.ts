@@ -34,7 +34,7 @@ export type InconclusiveReason =
 /** How far the two clocks may drift apart between the first and the last exchange of one measurement. */
 export const DRIFT_ALLOWANCE: DurNs = durNs(NS_PER_MS);
 
-/** What a measurement is judged by. */
+/** The limits and conditions by which a measurement is judged. */
 export interface Standard {
   readonly policy: Pick<AuditPolicy, 'limit' | 'maxDelay'>;
   /** Bound of TAA − UTC(NICT) beyond which the auditor's own clock is too uncertain for any verdict. */
@@ -69,7 +69,7 @@ export function judge(facts: MeasurementFacts, standard: Standard): Judgement {
   if (bounds.delay > standard.policy.maxDelay) return inconclusive('DELAY_TOO_LONG', bounds);
   const verdict = decide(bounds.low, bounds.high, standard.policy.limit);
   if (verdict === 'inconclusive') return inconclusive('OFFSET_NOT_DECIDED', bounds);
-  // Checked last: that the clock of a stopped device is certainly wrong is still worth recording.
+  // Checked last, because a certain failure is worth recording even for a stopped device.
   if (verdict === 'pass' && standard.barred !== null) return inconclusive(standard.barred, bounds);
   return { verdict, reason: '', ...bounds };
 }
@@ -81,7 +81,7 @@ export function decide(low: DurNs, high: DurNs, limit: DurNs): AuditVerdict {
   return 'inconclusive';
 }
 
-/** The sample that decides: the one with the shortest round trip, the first of several. Null without samples. */
+/** The deciding sample: the one with the shortest round trip (the first, on a tie). Null if there are no samples. */
 export function bestSample(samples: readonly AuditSample[]): AuditSample | null {
   let best: AuditSample | null = null;
   for (const sample of samples) {

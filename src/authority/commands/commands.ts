@@ -1,10 +1,10 @@
 /**
- * The command envelope: the payload of every log entry of the state machine, in deterministic CBOR (docs/reference/formats.md). A
- * command is either a node's own testimony, `{v, kind, node, nonce, body}`, or a person's signed order that a node
- * submits, `{v, kind: 'signed', node, nonce, statement, …}`.
+ * The command envelope: the payload of every log entry of the state machine, in deterministic CBOR (docs/formats.md). A command is either a
+ * node command, `{v, kind, node, nonce, body}`, or a person's signed order that a node submits, `{v, kind: 'signed', node, nonce,
+ * statement, …}`.
  *
- * Decoding never throws. Whatever the bytes, the result is a command, or a refusal with as much of the envelope as
- * could be read, so that the proposer gets an answer.
+ * Decoding never throws. Whatever the bytes, the result is a command, or a refusal with as much of the envelope as could be read, so that
+ * the proposer gets an answer.
  */
 
 import { CborError, encode, type CborValue } from '../../base/cbor.js';
@@ -33,7 +33,7 @@ export interface OrderCommand {
 
 export type Command = Testimony | OrderCommand;
 
-/** When something happened that could not be committed at that time: within this TAI interval. */
+/** The TAI interval in which an event happened that could not be committed at the time. */
 export interface Happened {
   readonly earliest: TaiNs;
   readonly latest: TaiNs;
@@ -51,9 +51,7 @@ export const delayableKinds = [
 export const isDelayable = (kind: Command['kind']): boolean =>
   (delayableKinds as readonly string[]).includes(kind);
 
-/**
- * Whether such a command can share a seal with others of its node: what the node testifies itself, and what is never recorded late.
- */
+/** Whether such a command may be part of a signed batch: it must be one that the node signs and that is never recorded late. */
 export const mayStandTogether = (kind: Command['kind']): boolean => needsSeal(kind) && !isDelayable(kind);
 
 export interface CommandEnvelope {
@@ -64,7 +62,7 @@ export interface CommandEnvelope {
   readonly command: Command;
   /** Only if the command was delayed: one of the delayable kinds or a person's stop order. */
   readonly happened?: Happened | undefined;
-  /** The payload without its seal, and the seal. */
+  /** The payload and the node's signature, separated. */
   readonly opened: Opened;
 }
 

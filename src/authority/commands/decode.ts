@@ -1,5 +1,5 @@
 /**
- * Decoding of testimony. It is strict: a body is exactly one of the kinds, within its limits, or the command is refused. The limits keep
+ * Decodes node commands strictly: a body must be exactly one of the kinds, within its limits, or the command is refused. The limits keep
  * every later sum of instants and durations within 64 bits, and every record within one leaf.
  */
 

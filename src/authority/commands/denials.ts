@@ -1,4 +1,4 @@
-/** Denied access, on record without a flood: one record per minute, identity and reason, and none is lost from the count. */
+/** Records denied access without flooding the log: one record per minute, identity and reason. Further denials are counted. */
 
 import { taiNs, MINUTE } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
@@ -35,10 +35,10 @@ export function applyDenied(
   );
 }
 
-/** A larger number cannot be encoded, and no node could write an image of the state any more. */
+/** Saturates, because a larger number cannot be encoded and no node could write a snapshot any more. */
 const sumOf = (a: number, b: number): number => Math.min(Number.MAX_SAFE_INTEGER, a + b);
 
-/** Once per minute of cluster time: records the denials that were only counted, and forgets expired statements. */
+/** Runs once per minute of cluster time: records the counted denials, expires statements, orders and notices, and evaluates alerts. */
 export function closeMinute(turn: Turn): void {
   const { state, time } = turn;
   const minute = time / MINUTE;

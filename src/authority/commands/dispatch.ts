@@ -1,4 +1,4 @@
-/** Each kind of command and what applies it. */
+/** Routes each kind of command to the function that applies it. */
 
 import { applyConfirm, applyIssue, applyMeasure, applyVoid } from '../audits/apply.js';
 import { backupMade } from '../members/backups.js';

@@ -1,4 +1,4 @@
-/** Encoding of testimony; ./decode.ts is the way back. */
+/** Encodes node commands; ./decode.ts decodes them. */
 
 import { formatMonth } from '../../time/month.js';
 import type { CborInput, CborObject } from '../../base/cbor.js';
@@ -7,8 +7,8 @@ import { nodeReportBody } from '../members/node-report.js';
 import { textLimits, type Testimony } from './node-commands.js';
 
 /**
- * The body to be encoded: the testimony without its kind. Free texts come from outside. They are truncated and made
- * well-formed here, so that an observation is not lost because its text would be refused.
+ * The body to be encoded: the command without its kind. Free texts come from outside. They are truncated and made well-formed here, so that
+ * an observation is not lost because its text would be refused.
  */
 export function testimonyBody(testimony: Testimony): CborObject {
   switch (testimony.kind) {

@@ -1,7 +1,4 @@
-/**
- * Testimony: the bodies of the commands that a node proposes in its own name, and their limits. ./encode.ts encodes them, and
- * ./decode.ts decodes them.
- */
+/** Node commands: the commands that a node proposes in its own name, and their limits. See ./encode.ts and ./decode.ts. */
 
 import type { ClockState, DurNs, LeapState, PeerVerdict, TaiNs } from '../../time/types.js';
 import type { Month } from '../../time/month.js';
@@ -65,7 +62,7 @@ export type Testimony =
       readonly kind: 'clockTransition';
       readonly from: ClockState;
       readonly to: ClockState;
-      /** Why, and the proof; only if the clock itself reported the change. */
+      /** The cause and its evidence; present only if the clock itself reported the change. */
       readonly reason?: string | undefined;
       readonly detail?: string | undefined;
       readonly clock: ClockWitness;
@@ -83,8 +80,7 @@ export type Testimony =
       readonly state: ClockState;
       readonly sample: number;
       /**
-       * How far the served time could be from the true time. The limits of the policy apply to this. Only
-       * while the clock knew the time.
+       * How far the served time could be from the true time; the policy's limits apply to this. Absent if the clock did not know the time.
        */
       readonly halfWidth?: DurNs | undefined;
     }
@@ -98,7 +94,7 @@ export type Testimony =
   | {
       readonly kind: 'leapCheck';
       readonly phase: (typeof leapPhases)[number];
-      /** The 00:00:00 UTC after it. */
+      /** The 00:00:00 UTC after the possible leap second. */
       readonly midnight: TaiNs;
       /** +1 inserted, −1 left out, 0 neither or not decided. */
       readonly change: number;
@@ -106,26 +102,26 @@ export type Testimony =
       readonly list: string;
       readonly indicator: string;
       readonly operator: string;
-      /** Check word of the list that the node uses. */
+      /** The checksum of the leap-second list that the node uses. */
       readonly table: string;
-      /** Days until that list ends; negative afterwards. */
+      /** Days until that list expires; negative afterwards. */
       readonly daysLeft: number;
-      /** The node's clock when it was noticed. */
+      /** The node's clock reading at the time of the check. */
       readonly clock: ClockWitness;
     }
   | {
       readonly kind: 'accessDenied';
       readonly identity: string;
       readonly reason: string;
-      /** How many such denials this one stands for; at least 1. */
+      /** The number of denials that this command reports; at least 1. */
       readonly count: number;
       readonly address?: string | undefined;
     }
-  /** A person read what the log holds of others. */
+  /** Records that a person read log records about others. */
   | {
       readonly kind: 'logRead';
       readonly identity: string;
-      /** How many calls this one stands for; at least 1. */
+      /** The number of calls that this command reports; at least 1. */
       readonly count: number;
       readonly address?: string | undefined;
     }
@@ -142,13 +138,13 @@ export type Testimony =
   /** Once a day: what is installed and configured at this node. */
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
   | ({ readonly kind: 'backupMade' } & BackupMade)
-  /** The node has no copy any more of the key with this SHA-256, which was replaced or compromised. */
+  /** The node has destroyed its copy of the replaced or compromised key with this SHA-256. */
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
   /** The node's own tree differs from the published one. */
   | { readonly kind: 'diverged'; readonly detail: string }
   /** A peer has signed another tree than this node; `evidence` is the checkpoint with its signature. */
   | { readonly kind: 'forkEvidence'; readonly detail: string; readonly evidence: Uint8Array }
-  /** Messages to subscribers that arrived, or never will. */
+  /** The delivery results of notices to subscribers. */
   | { readonly kind: 'noticesSent'; readonly results: readonly NoticeSent[] }
   /** The client's signed acknowledgement of the notice at leaf `notice`. */
   | {
@@ -160,7 +156,7 @@ export type Testimony =
     }
   /** The report of a subscriber on one month, derived from the log (src/report). */
   | ({ readonly kind: 'report' } & ReportFound)
-  /** Which bytes another node derived for it. */
+  /** The hash of the same report as another node derived it. */
   | ({ readonly kind: 'reportDerived' } & Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>)
   /** A published checkpoint that names membership `version`. */
   | { readonly kind: 'membershipAttested'; readonly version: number; readonly note: Uint8Array }
@@ -170,39 +166,39 @@ export type Testimony =
   | { readonly kind: 'checkpoint' }
   /** Records the digest of the state as it was before this entry. */
   | { readonly kind: 'stateDigest' }
-  /** Has the root of the lists of doubts recorded with the present time. */
+  /** Records the root of the doubt lists with the present time. */
   | { readonly kind: 'doubtRoot' }
   /** Laboratories only: each item becomes a record of its own. */
   | { readonly kind: 'labAppend'; readonly items: readonly Uint8Array[] };
 
-/** What became of one notice on one way. */
+/** The result of delivering one notice to one contact. */
 export interface NoticeSent {
   readonly subscriber: string;
-  /** Hash of the details that named the contact, and its place there, from 0. */
+  /** The hash of the subscriber details that list the contact; `contact` is its position there, from 0. */
   readonly details: Uint8Array;
   readonly contact: number;
   /** Leaf of the notice. */
   readonly notice: number;
   readonly outcome: (typeof noticeOutcomes)[number];
-  /** What the server of the subscriber answered, without its text: that repeats addresses. */
+  /** The reply of the subscriber's server without its text, which may repeat addresses. */
   readonly reply: string;
 }
 
-/** `deferred`: it has not arrived so far, and is still owed. */
+/** `deferred`: the notice has not been delivered yet and stays queued. */
 export const noticeOutcomes = ['delivered', 'refused', 'deferred'] as const;
 
 export interface ReportFound {
   readonly subscriber: string;
   readonly month: Month;
-  /** 1, and one more for each correction. */
+  /** Starts at 1, and increases with each correction. */
   readonly number: number;
   /** SHA-256 of the file. */
   readonly hash: Uint8Array;
-  /** Hash of what it says, whatever its number. */
+  /** The hash of the report's content; see `contentHash`. */
   readonly says: Uint8Array;
-  /** Leaves of the log that it was derived from. */
+  /** The number of leaves from which the report was derived. */
   readonly size: number;
-  /** By which the file is kept (`DocumentStore`). */
+  /** The hash under which `DocumentStore` keeps the file. */
   readonly document: Uint8Array;
 }
 
@@ -241,7 +237,7 @@ export const testimonyKinds = [
   'doubtRoot',
 ] as const satisfies readonly TestimonyKind[];
 
-/** Those that version 5 of the state machine does not know. */
+/** The kinds that were added in state machine version 6. */
 export const testimonySince6: readonly TestimonyKind[] = [
   'logRead',
   'nodeReport',
@@ -253,7 +249,7 @@ export const testimonySince6: readonly TestimonyKind[] = [
   'reportDerived',
 ];
 
-/** Those that version 6 does not know either. */
+/** The kinds that were added in state machine version 7. */
 export const testimonySince7: readonly TestimonyKind[] = ['doubtRoot'];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
@@ -261,7 +257,7 @@ export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as co
 export const MAX_SAMPLES = 64;
 export const MAX_CERTIFICATE = 16_384;
 export const MAX_CLIENT_STATEMENT = 16_384;
-/** So many fit into one record. */
+/** The number of delivery results that fit into one record. */
 export const MAX_NOTICES_SENT = 100;
 /** A record with an item of this size still fits into one leaf (65,535 bytes). */
 export const MAX_LAB_ITEM = 65_000;

@@ -1,13 +1,12 @@
 /**
- * Seals: a node signs its testimony with its log key, so that no member can speak in the name of another. A sealed payload is the octet 1,
- * the signature, the index of the last entry that the node had applied (8 octets), and the payload itself. No CBOR map begins with that
- * octet.
+ * A node signs its commands with its log key, so that no member can act in the name of another. A signed payload is the octet 1, the
+ * signature, the index of the last entry that the node had applied (8 octets), and the payload itself. No CBOR map begins with that octet.
  *
- * From version 6 on, one seal can stand for several payloads of a node. Then the first octet is 2, and what follows the index is
- * each payload after its length (4 octets).
+ * From version 6 on, one signature can cover a batch of payloads. Then the first octet is 2, and the index is followed by each payload,
+ * prefixed with its length (4 octets).
  *
- * Replay protection: a seal is valid for as many entries as accepted commands are remembered. So a command that is no
- * longer remembered cannot be submitted again by somebody who kept it.
+ * Replay protection: a signature is valid for as many entries as accepted commands are remembered. So a command that is no longer
+ * remembered cannot be submitted again by somebody who kept it.
  */
 
 import { bytesOf, concat } from '../../base/bytes.js';
@@ -20,18 +19,18 @@ const SEALED_TOGETHER = 2;
 const SIGNATURE_BYTES = 64;
 const INDEX_BYTES = 8;
 const LENGTH_BYTES = 4;
-/** For how many entries a seal is valid. */
+/** The number of log entries for which a node's signature is valid. */
 export const SEAL_LASTS = 8_192;
 /**
- * So many payloads can share a seal. Each one is a command that every node applies in the same turn, at every start anew; an entry
- * could hold millions of them.
+ * The most commands in one batch. Every node applies a batch in a single step, again at each start, and an entry could otherwise hold
+ * millions of commands.
  */
 export const MOST_TOGETHER = 64;
 const domain = bytesOf('taa testimony v1\0');
-/** Of several: none of them can be taken out and pass for one that was sealed alone. */
+/** Batches have their own domain, so that a payload taken out of one cannot pass as individually signed. */
 const domainTogether = bytesOf('taa testimonies v1\0');
 
-/** Commands that need no seal: others have signed them, everybody can verify them, or they say nothing about their proposer. */
+/** Commands that need no node signature: others have signed them, anybody can verify them, or they say nothing about their proposer. */
 const unsealed: readonly Command['kind'][] = [
   'signed',
   'membershipAttested',
@@ -42,25 +41,28 @@ const unsealed: readonly Command['kind'][] = [
   'labAppend',
 ];
 
-/** @param isDelayed the command states when it happened. That is the node's testimony, even if a person signed the rest */
+/** @param isDelayed whether the command states when it happened. That time is the node's claim, even if a person signed the rest */
 export const needsSeal = (kind: Command['kind'], isDelayed = false): boolean =>
   isDelayed || !unsealed.includes(kind);
 
-/** What the node signs with its log key. @param applied index of the last entry that it has applied */
+/**
+ * The bytes that the node signs with its log key.
+ * @param applied the index of the last entry that the node has applied
+ */
 export const toBeSealed = (payload: Uint8Array, applied: number): Uint8Array =>
   concat([domain, octetsOf(applied), payload]);
 
 export const sealed = (payload: Uint8Array, applied: number, signature: Uint8Array): Uint8Array =>
   concat([Uint8Array.of(SEALED), signature, octetsOf(applied), payload]);
 
-/** What the node signs for several payloads that `joined` has made one. */
+/** The bytes that the node signs for a batch made by `joinPayloads`. */
 export const toBeSealedTogether = (payload: Uint8Array, applied: number): Uint8Array =>
   concat([domainTogether, octetsOf(applied), payload]);
 
 export const sealedTogether = (payload: Uint8Array, applied: number, signature: Uint8Array): Uint8Array =>
   concat([Uint8Array.of(SEALED_TOGETHER), signature, octetsOf(applied), payload]);
 
-/** Several payloads as one. */
+/** Concatenates payloads, each prefixed with its length. */
 export function joined(payloads: readonly Uint8Array[]): Uint8Array {
   const all = new Uint8Array(payloads.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0));
   const view = new DataView(all.buffer);
@@ -73,7 +75,7 @@ export function joined(payloads: readonly Uint8Array[]): Uint8Array {
   return all;
 }
 
-/** Inverse of `joined`; null for any other bytes, and for more than `MOST_TOGETHER`. */
+/** The inverse of `joinPayloads`; null for any other bytes, and for more than `MAX_BATCH_COMMANDS` payloads. */
 function parted(payload: Uint8Array): readonly Uint8Array[] | null {
   const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
   const payloads: Uint8Array[] = [];
@@ -98,7 +100,7 @@ export interface Opened {
   readonly seal: { readonly signature: Uint8Array; readonly applied: number } | null;
 }
 
-/** Never throws: bytes without a seal are returned as the payload. */
+/** Never throws: bytes without a signature are returned as the payload. */
 export const openSeal = (bytes: Uint8Array): Opened =>
   opened(bytes, SEALED) ?? { payload: bytes, seal: null };
 
@@ -110,12 +112,12 @@ function opened(bytes: Uint8Array, first: number): Opened | null {
   return { payload: bytes.subarray(start), seal: { signature: bytes.subarray(1, signed), applied } };
 }
 
-/** Several payloads of one node under one seal. */
+/** Several payloads of one node under one signature. */
 export interface Together extends Opened {
   readonly payloads: readonly Uint8Array[];
 }
 
-/** Null for any other bytes. */
+/** Returns null if the bytes are not a signed batch. */
 export function openTogether(bytes: Uint8Array): Together | null {
   const found = opened(bytes, SEALED_TOGETHER);
   const payloads = found === null ? null : parted(found.payload);
@@ -126,7 +128,7 @@ export function openTogether(bytes: Uint8Array): Together | null {
 export const isSealedBy = (found: Opened, logKey: Uint8Array, verifier: SignatureVerifier): boolean =>
   isSigned(found, toBeSealed, logKey, verifier);
 
-/** As `isSealedBy`, for several payloads. */
+/** Like `isCommandSignedBy`, for a batch. */
 export const areSealedBy = (found: Together, logKey: Uint8Array, verifier: SignatureVerifier): boolean =>
   isSigned(found, toBeSealedTogether, logKey, verifier);
 
@@ -140,6 +142,9 @@ const isSigned = (
   Number.isSafeInteger(seal.applied) &&
   verifier.verify('ed25519', ed25519Spki(logKey), messageOf(payload, seal.applied), seal.signature);
 
-/** Whether the seal is still valid. @param index of the entry that carries the command */
+/**
+ * Whether the signature is recent enough to be valid.
+ * @param index the index of the entry that carries the command
+ */
 export const isSealedLately = ({ seal }: Opened, index: number): boolean =>
   seal !== null && seal.applied < index && index - seal.applied <= SEAL_LASTS;

@@ -1,4 +1,4 @@
-/** Values that several kinds of testimony have. The limits of instants and lengths keep every later sum of them within 64 bits. */
+/** Readers for values that several node commands share. The limits on instants and durations keep every later sum within 64 bits. */
 
 import { CborError, type CborValue } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** Tells subscribers that certificates are in doubt, and has the monthly reports on that period corrected. */
+/** Notifies subscribers that certificates are in doubt, and marks the monthly reports on that period for correction. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { TaiNs } from '../../time/types.js';
@@ -34,7 +34,7 @@ export function tellOfDoubt(turn: Turn, leaf: LeafIndex, doubt: DoubtChange): vo
   const [since, until] = [doubt.since ?? undefined, doubt.until ?? undefined];
   for (const { device, subscriber } of addresseesOf(turn, doubt.devices)) {
     const subscribers = subscriber === null ? 'all' : [subscriber];
-    // The orders that refuse the key of a device or a node send this notice themselves. No order refuses that of a unit for a device.
+    // The orders that revoke a device key or a node key send this notice themselves. No order revokes a unit's key for a device.
     if (change === 'raised' && cause === 'unitKey')
       tell(turn, { kind: 'keyCompromised', leaf, subscribers, facts: { device, key: cause, since } });
     const facts = { doubt: doubt.doubt, cause, device, node, since, until };

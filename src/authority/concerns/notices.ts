@@ -4,7 +4,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import { tell } from '../subscribers/outbox.js';
 import type { Turn } from '../apply-context.js';
 
-/** One notice for each subscriber, however many of its devices were released from the hold after a recovery. */
+/** Sends one notice per subscriber, however many of its devices were released from the hold after a recovery. */
 export function tellOfRelease(turn: Turn, leaf: LeafIndex, devices: readonly string[]): void {
   const bySubscriber = new Map<string, string[]>();
   for (const device of [...new Set(devices)].sort()) {

@@ -1,9 +1,9 @@
 /**
- * Every restriction, compromise and incident that concerns a subscriber. Each kind reaches the subscriber in three ways: as notices,
- * on its console and in its monthly report. The last two show whatever src/history/concerns reads from the records listed here.
+ * The table of concerns: every restriction, compromise and incident that affects a subscriber. Each kind reaches the subscriber as notices,
+ * on its console and in its monthly report. The last two show what src/history/concerns reads from the records listed here.
  *
- * Nothing can be forgotten in one of them: the compiler demands a line here for every record type and every notice kind, and a reader
- * for every kind of concern. test/quick/history/concerns.test.ts demands a scenario for each, which must reach all three.
+ * No kind can be left out of one of the three: the compiler requires a line here for every record type and notice kind, and a reader for
+ * every kind of concern. test/quick/history/concerns.test.ts requires a scenario for each, which must reach all three.
  */
 
 import type { NoticeKind } from '../subscribers/notice-kinds.js';
@@ -13,7 +13,7 @@ interface ConcernInfo {
   readonly title: { readonly en: string; readonly ja: string };
 }
 
-/** Reports name the kinds, so none is renamed. */
+/** Stored reports contain these keys, so they must never be renamed. */
 export const concerns = {
   keyCompromised: { title: { en: 'Key reported as stolen', ja: '鍵の危殆化' } },
   doubt: { title: { en: 'Certificates in doubt', ja: '時刻差証明書の疑義' } },
@@ -29,10 +29,10 @@ export const concerns = {
 
 export type ConcernKind = keyof typeof concerns;
 
-/** The gravest first. */
+/** The most serious first. */
 export const concernKinds = Object.keys(concerns) as readonly ConcernKind[];
 
-/** The record or notice is no restriction, compromise or incident of a subscriber. */
+/** Marks a record or notice that is not a restriction, compromise or incident for any subscriber. */
 const NOBODY: readonly ConcernKind[] = [];
 
 /** The concerns that a record of each type can begin, change or end. */
@@ -57,7 +57,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   doubtsEntered: ['doubt'],
   deregistration: ['stop', 'keySuspended', 'hold'],
 
-  // These cause no doubt, but they say who had a stolen key, which nodes certify, and from when the state machine keeps doubts.
+  // These records cause no doubt, but they show who had a stolen key, which nodes certify, and since when the state keeps doubts.
   units: ['doubt'],
   issuerRenewed: ['doubt'],
   membershipOrder: ['doubt'],
@@ -77,7 +77,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   sessionOpened: NOBODY,
   sessionClosed: NOBODY,
 
-  // Clocks. One that leaves its accuracy opens an incident, which is a record of its own.
+  // Clocks. A clock that leaves its stated accuracy opens an incident, which has its own record.
   clockComparison: NOBODY,
   clockRelease: NOBODY,
   clockAnomaly: NOBODY,
@@ -93,7 +93,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   orderLapsed: NOBODY,
   refused: NOBODY,
 
-  // The means by which subscribers are told.
+  // Notices, reports and their delivery.
   subscriber: NOBODY,
   subscriberErased: NOBODY,
   notice: NOBODY,
@@ -127,8 +127,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
 };
 
 /**
- * The concerns whose beginning, change or end a notice of each kind announces. An incident that begins by itself is announced by the
- * notice about its cause.
+ * The concerns whose beginning, change or end each kind of notice announces. An automatically opened incident is announced by the notice
+ * about its cause.
  */
 export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKind[] } = {
   deviceStopped: ['stop', 'incident'],

@@ -1,4 +1,4 @@
-/** What a concern and its cause are called, in the same words in notices, on the console and in reports. */
+/** The titles of concerns and their causes, shared by notices, the console and reports. */
 
 import { incidentCauses } from '../../register/incidents.js';
 import { concerns } from './table.js';

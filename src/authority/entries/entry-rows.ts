@@ -1,4 +1,4 @@
-/** The entries of the register as an image holds them: rows, because the names of their fields would be half of it. */
+/** Encodes the entries of the register for a snapshot. They are stored as rows, because field names would make up half of the size. */
 
 import { CborError, decode, encode, type CborInput, type CborValue } from '../../base/cbor.js';
 import { asBytes, asInt64, asOneOf, asText, asUint, parse } from '../../base/cbor-reader.js';
@@ -16,7 +16,7 @@ import {
 import { entryKindNames } from '../../register/kinds.js';
 import { malformedState } from '../errors.js';
 
-/** Entries that are remembered. */
+/** The most entries that the state keeps. */
 export const MAX_ENTRIES = 4_096;
 
 const PATH = 'state.register.entries';
@@ -55,7 +55,7 @@ export function unpackEntries(bytes: Uint8Array, last: number): Map<number, Entr
   if (!read.ok) throw malformedState(read.error.message, read.error);
   for (const entry of read.value) {
     if (entry.number <= newest || entry.number > last)
-      throw malformedState(`entry ${entry.number} of the register is out of turn`);
+      throw malformedState(`entry ${entry.number} of the register is out of sequence`);
     newest = entry.number;
     entries.set(newest, entry);
   }

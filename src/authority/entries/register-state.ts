@@ -1,4 +1,4 @@
-/** The register in the replicated state, and in its image. ./register.ts says what may happen to it. */
+/** The register in the replicated state and in its snapshot. ./register.ts has the rules for changing it. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import { hexOf } from '../../base/bytes.js';
@@ -11,27 +11,27 @@ import { bornNames, namesBody, readNames, type NamesState } from '../subscribers
 import { PackedList } from '../packed-list.js';
 
 export const MAX_DOCUMENTS = 65_536;
-/** Erased documents by which a node that was away recognises what it has to erase. The oldest are forgotten first. */
+/** How many erased documents are remembered, so that a node that was offline learns what to erase. The oldest are dropped first. */
 export const MAX_ERASED = 4_096;
 
 /** A file that every node keeps in its data directory. */
 export interface NamedDocument {
   /** SHA-256(salt ‖ bytes). */
   readonly hash: Uint8Array;
-  /** The record that named it first. */
+  /** The first record that named the document. */
   readonly leaf: LeafIndex;
 }
 
 export class RegisterState {
   /** Number of the newest entry; 0 before the first. */
   last: number;
-  /** What else can be erased. */
+  /** The subscribers' personal data, which can be erased as well. */
   readonly names: NamesState;
   readonly #entries: PackedList<number, Entry>;
   readonly #documents: PackedList<string, NamedDocument>;
   readonly #erased: PackedList<string, NamedDocument>;
 
-  /** @param image without one, the register is empty */
+  /** @param reader the register's part of a snapshot; without it, the register is empty */
   constructor(image?: CborReader) {
     const last = image?.uint('last') ?? 0;
     const entries = { pack: packEntries, unpack: (bytes: Uint8Array) => unpackEntries(bytes, last) };
@@ -53,12 +53,12 @@ export class RegisterState {
     return this.#documents.map;
   }
 
-  /** The same for those that were erased. */
+  /** The erased documents, keyed like `documents`. */
   get erased(): Map<string, NamedDocument> {
     return this.#erased.map;
   }
 
-  /** Absent while nobody has used it. */
+  /** Undefined while the register has never been used. */
   image(): CborObject | undefined {
     const [documents, erased, names] = [this.#documents.bytes, this.#erased.bytes, namesBody(this.names)];
     if (this.last === 0 && documents.length === 0 && erased.length === 0 && names === undefined)
@@ -67,7 +67,7 @@ export class RegisterState {
   }
 }
 
-/** Hash and leaf in 40 bytes. */
+/** A 32-byte hash and an 8-byte leaf index. */
 const PACKED = 40;
 
 function packDocuments(documents: readonly NamedDocument[]): Uint8Array {

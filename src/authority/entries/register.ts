@@ -1,6 +1,6 @@
 /**
- * The register (台帳) in the replicated state: entries that are open or were closed lately, and the documents that every node keeps.
- * The log has all that ever stood in it. Orders about it stand in ../orders/open-entry.ts and beside it.
+ * The register (台帳) in the replicated state: open and recently closed entries, and the documents that every node keeps. The log has its
+ * full history. The orders that change it are ../orders/open-entry.ts and its siblings.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -16,9 +16,9 @@ import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } fro
 import type { State } from '../state.js';
 import type { Turn } from '../apply-context.js';
 
-/** People cannot open the last ones, so that there is always room for incidents. */
+/** Orders cannot use these last places, so that an incident can always be opened. */
 const FOR_INCIDENTS = 256;
-/** How long a closed entry is remembered: what is due every year stays until it was done again. */
+/** How long a closed entry stays in the state: long enough for a yearly task to be visible until it is repeated. */
 const REMEMBERED = 400n * 86_400n * NS_PER_S;
 
 // ---- entries -------------------------------------------------------------------------------------------------------
@@ -32,10 +32,10 @@ export interface NewEntry {
 export const practiceEntry = ({ entries }: RegisterState): Entry | undefined =>
   [...entries.values()].find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
 
-/** Why these cannot be opened now, or null. */
+/** The reason why these entries cannot be opened now, or null. */
 export function faultOfOpening(state: State, entries: readonly NewEntry[]): CommandRefusal | null {
   const { register } = state;
-  // Closed ones make room for them.
+  // Closed entries do not count, because they are evicted when space is needed.
   const open = [...register.entries.values()].filter(({ closed }) => closed === null).length;
   if (open + entries.length > MAX_ENTRIES - FOR_INCIDENTS)
     return refuse('REGISTER_FULL', 'as many entries are open as are allowed; close some');
@@ -83,14 +83,14 @@ export function noRoomFor(
     : null;
 }
 
-/** The documents that an order names, the texts among them. */
+/** The documents that an order names, including the entry's texts. */
 export const documentsOf = ({ documents = [], texts }: Partial<EntryFields>): readonly Uint8Array[] =>
   texts == null ? documents : [texts, ...documents];
 
 type Found =
   { readonly ok: true; readonly entry: Entry } | { readonly ok: false; readonly refusal: CommandRefusal };
 
-/** The entry that an order takes a step further, if it stands as the signer saw it. */
+/** Finds the open entry that an order names. Refuses if the entry has changed since the signer saw it. */
 export function openEntryOf(
   { entries }: RegisterState,
   named: { readonly entry: number; readonly kind: EntryKind; readonly after: LeafIndex },
@@ -146,7 +146,7 @@ function forget({ entries }: RegisterState, time: TaiNs): void {
 
 // ---- incidents -----------------------------------------------------------------------------------------------------
 
-/** What happened, for an incident that begins by itself. */
+/** The cause of an incident that is opened automatically. */
 export interface Incident {
   readonly cause: IncidentCause;
   /** The record of what happened. */
@@ -157,8 +157,8 @@ export interface Incident {
 }
 
 /**
- * Opens an incident because of what this entry of the log says. To be called after `Turn.record`, from orders and testimony alike.
- * @returns its number in the register; null before version 6, and when too many are open
+ * Opens an incident because of an order or a node command. Call it after `ApplyContext.record`.
+ * @returns the incident's number in the register; null before version 6, and when too many entries are open
  */
 export function openIncident(turn: Turn, incident: Incident): number | null {
   const { version, register } = turn.state;
@@ -174,8 +174,8 @@ export function openIncident(turn: Turn, incident: Incident): number | null {
 // ---- documents -----------------------------------------------------------------------------------------------------
 
 /**
- * Puts a document on the list of those that every node keeps, and that a new node fetches from the others. Whoever proposes the entry
- * made sure that a majority has it on disk (src/node/catch-up/documents.ts). One that was erased may be added anew.
+ * Adds a document to those that every node keeps and that a new node fetches from the others. The proposer has made sure that a majority
+ * has it on disk (src/node/catch-up/documents.ts). An erased document may be added again.
  * @returns false if the list is full
  */
 export function nameDocument({ state }: Turn, document: NamedDocument): boolean {
@@ -188,7 +188,7 @@ export function nameDocument({ state }: Turn, document: NamedDocument): boolean 
   return true;
 }
 
-/** Every node removes the file, whoever still names it. */
+/** Makes every node remove the file, even if an entry still names it. */
 export function eraseDocument({ state }: Turn, document: NamedDocument): void {
   const { documents, erased } = state.register;
   const name = hexOf(document.hash);

@@ -1,4 +1,4 @@
-/** Backups on record. A node says that it made one, read it back and verified it; where the copy lies, only its operators know. */
+/** Recorded backups. A node reports that it made a backup, read it back and verified it; only its operators know where the copy is. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject, CborValue } from '../../base/cbor.js';
@@ -11,31 +11,35 @@ import { readInstant } from '../commands/values.js';
 import type { Turn } from '../apply-context.js';
 
 export interface BackupMade {
-  /** Size and root of the published tree with which it ends. */
+  /** The size and root of the published tree with which the backup ends. */
   readonly size: number;
   readonly root: Uint8Array;
-  /** Cluster time of its last entry. The record may be much later. */
+  /** The cluster time of the backup's last entry. The record may be much later. */
   readonly until: TaiNs;
   readonly documents: number;
-  /** SHA-256 of its file `head`. */
+  /** The SHA-256 of the backup's `head` file. */
   readonly head: Uint8Array;
-  /** It holds an encrypted copy of the node's keys. */
+  /** Whether the backup holds an encrypted copy of the node's keys. */
   readonly keys: boolean;
-  /** It lies on the volume of the node's data, and would be lost with it. Absent before version 7 of the state machine. */
+  /** Whether the backup is on the same volume as the node's data, and would be lost with it. Absent before state machine version 7. */
   readonly sharesVolume?: boolean | undefined;
 }
 
-/** The last one that a node put on record. */
+/** The last backup that a node recorded. */
 export interface LastBackup extends Pick<BackupMade, 'size' | 'until'> {
   readonly leaf: LeafIndex;
-  /** This one or an earlier one held its keys: the log key of a member never changes. */
+  /** Whether this or an earlier backup held the node's keys. An earlier one counts, because a member's log key never changes. */
   readonly keysCopied: boolean;
 }
 
 /** By node. */
 export type Backups = Map<string, LastBackup>;
 
-/** Of a testimony or a record. @param version of the state machine @throws CborError */
+/**
+ * Reads the fields from a node command or a record.
+ * @param version the state machine version
+ * @throws CborError
+ */
 export const readBackupMade = (reader: CborReader, version = SAFEGUARDS_SINCE): BackupMade => ({
   size: reader.uint('size'),
   root: reader.bytes('root', { length: 32 }),
@@ -67,9 +71,9 @@ export function backupMade(turn: Turn, made: BackupMade): CommandOutcome {
   return accept(leaf);
 }
 
-// ---- as bytes ------------------------------------------------------------------------------------------------------
+// ---- encoding ------------------------------------------------------------------------------------------------------
 
-/** Absent while there are none. */
+/** Undefined while the map is empty. */
 export const backupsBody = (backups: Backups): Map<string, CborObject> | undefined =>
   backups.size === 0 ? undefined : new Map([...backups].map(([node, last]) => [node, { ...last }]));
 

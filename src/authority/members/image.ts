@@ -1,4 +1,4 @@
-/** Members and people in an image of the state. */
+/** Encodes and decodes the members and people in a snapshot. */
 
 import { type CborObject, type CborValue } from '../../base/cbor.js';
 import { asBytes, type CborReader } from '../../base/cbor-reader.js';
@@ -40,7 +40,7 @@ const readIssuer = (reader: CborReader): Issuer => ({
   issuingCertificate: reader.bytes('issuingCertificate'),
 });
 
-/** Absent where there are none. */
+/** Undefined if no addition was withdrawn. */
 const withdrawnBody = ({ withdrawn }: MembersState): readonly CborObject[] | undefined =>
   withdrawn.length === 0 ? undefined : withdrawn.map(memberBody);
 
@@ -74,7 +74,7 @@ export function membersBody({ members }: State): CborObject {
   };
 }
 
-/** Absent where there is none. */
+/** Omits the fields that are empty. */
 const evidenceBody = (
   people: readonly SignedOrder[],
   allowed: readonly MemberSignature[] | null,

@@ -1,7 +1,6 @@
 /**
- * How an ordered change of the members comes into force: with the consensus entry that completes it, which is the same on every
- * node. A configuration that nobody ordered is recorded as an anomaly and changes nothing here. A published checkpoint then
- * attests the change.
+ * Brings an ordered membership change into force with the consensus entry that completes it, which is the same on every node. A published
+ * checkpoint then attests the change. A configuration that nobody ordered is recorded as an anomaly and changes nothing here.
  */
 
 import {
@@ -112,8 +111,8 @@ function bringIntoForce(
 
 /**
  * Why no order covers this configuration, or null.
- * @param takenIn participants of the previous configuration. Consensus completes a change that it has begun even if the
- *   order is withdrawn: a node that was added by that order may still become a voter, until the leader removes it again
+ * @param previousParticipants Consensus completes a change that it has begun even if the order is withdrawn, so a node that the order added
+ * may still become a voter until the leader removes it again
  */
 function uncovered(
   members: MembersState,
@@ -156,7 +155,7 @@ function completes(target: Membership, { voters, outgoing, learners }: Configura
 const sameNames = (names: readonly string[], members: readonly Member[]): boolean =>
   names.length === members.length && members.every(({ id }) => names.includes(id));
 
-/** Records a published checkpoint that names the newest membership. From here on, lines of the new members alone are enough. */
+/** Records a published checkpoint that names the newest membership. From here on, the new members' cosignatures alone are enough. */
 export function attestMembership(
   turn: Turn,
   { version, note }: Extract<Testimony, { kind: 'membershipAttested' }>,

@@ -1,7 +1,7 @@
 /**
- * The members of the cluster as replicated state: which changes administrators have ordered, which of them consensus
- * has brought into force, and which checkpoints attest them. Orders: ./membership-order.ts; what became of them:
- * ./member-changes.ts and ./recoveries.ts.
+ * The members of the cluster as replicated state: which changes administrators have ordered, which of them consensus has brought into
+ * force, and which checkpoints attest them. ./membership-order.ts applies the orders; ./member-changes.ts and ./recoveries.ts complete
+ * them.
  */
 
 import { equalBytes } from '../../base/bytes.js';
@@ -24,13 +24,13 @@ export interface MembershipChangeState {
   readonly order: SignedOrder;
   /** The resulting membership. */
   readonly membership: Membership;
-  /** Leaf of the record that it came into force. Trees that include this leaf are signed under the new membership. */
+  /** The leaf that records the change coming into force. Trees that include this leaf are signed under the new membership. */
   readonly inForce: number;
   /** Leaf of the record of its attestation, and the checkpoint that attests it; null until then. */
   readonly attested: { readonly leaf: number; readonly note: Uint8Array } | null;
   /** Orders that appointed administrators since the previous change, see `PeopleState`. */
   readonly people: readonly SignedOrder[];
-  /** Only of a recovery: the members' signatures. Null for an ordinary change. */
+  /** The members' signatures that allowed a recovery; null for an ordinary change. */
   readonly allowed: readonly MemberSignature[] | null;
 }
 
@@ -60,7 +60,7 @@ export interface MembersState {
   withdrawn: readonly Member[];
   /** See `MembershipView`. Kept even if the last member at this site leaves: another one may join there. */
   preferredSite: string | null;
-  /** By node, also a former one: its issuing key and certificate, if they were renewed since it became a member. */
+  /** The renewed issuing key and certificate of each present or former node that has renewed them. */
   issuers: ReadonlyMap<string, Issuer>;
 }
 
@@ -81,7 +81,7 @@ export const bornMembers = (first: Membership): MembersState => ({
 export const currentMembership = ({ first, changes }: MembersState): Membership =>
   changes.at(-1)?.membership ?? first;
 
-/** The ordered one, or the present one if no change is pending. */
+/** The ordered membership, or the current one if no change is pending. */
 export const targetMembership = (members: MembersState): Membership =>
   members.pending?.target ?? currentMembership(members);
 
@@ -101,7 +101,7 @@ function withIssuer(member: Member, issuers: MembersState['issuers']): Member {
   return issuer === undefined ? member : { ...member, ...issuer };
 }
 
-/** The present or former member whose issuing key this is, or was. */
+/** The present or former member that has, or had, this issuing key. */
 export function issuerWith({ members }: State, issuingKey: Uint8Array): string | undefined {
   const { issuers } = members;
   const joined = [targetMembership(members), currentMembership(members)].flatMap((membership) => [
@@ -112,7 +112,7 @@ export function issuerWith({ members }: State, issuingKey: Uint8Array): string |
   return [...joined, ...renewed].find((issuer) => equalBytes(issuer.issuingKey, issuingKey))?.id;
 }
 
-/** Former members as well, because certificates outlive the nodes that signed them. */
+/** Finds former members as well, because certificates outlive the nodes that signed them. */
 export const everMember = (state: State, id: string): Member | FormerMember | undefined =>
   knownMember(state, id) ?? currentMembership(state.members).former.find((former) => former.id === id);
 
@@ -139,14 +139,14 @@ export function policyAt(members: MembersState, size: number): CheckpointPolicy 
   const n = members.changes.findLastIndex(({ inForce }) => inForce < size);
   const change = members.changes[n];
   if (change === undefined) return known(policies, members.first);
-  // After a recovery the lost members sign nothing any more. The signatures under the recovery replace their lines.
+  // After a recovery the lost members no longer sign. The signatures on the recovery replace their cosignatures.
   const isAlone = change.allowed !== null || (change.attested !== null && change.attested.leaf < size);
   if (isAlone) return known(policies, change.membership);
   const before = members.changes[n - 1]?.membership ?? members.first;
   return known(jointPolicies, change.membership, known(policies, before));
 }
 
-// Cached, because a policy is needed for every line of every peer and depends only on the membership.
+// Cached, because a policy is needed for every cosignature of every peer and depends only on the membership.
 const policies = new WeakMap<Membership, CheckpointPolicy>();
 const jointPolicies = new WeakMap<Membership, CheckpointPolicy>();
 
@@ -171,7 +171,7 @@ export const stepsAt = ({ changes }: MembersState, size: number): readonly Membe
       ...(allowed === null ? {} : { allowed }),
     }));
 
-// ---- as bytes ------------------------------------------------------------------------------------------------------
+// ---- encoding ------------------------------------------------------------------------------------------------------
 
 /** Adds to each change the membership that results from its order; null if an order is not possible. */
 export function replayChanges(

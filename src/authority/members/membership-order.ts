@@ -1,7 +1,6 @@
 /**
- * What an order about members does: it sets the membership that consensus is to bring about. One change at a time: the next one
- * can be ordered only when the last is in force and attested, so that a verifier can follow them one by one
- * (src/verify/members/membership-chain.ts).
+ * Applies membership orders, which set the membership that consensus is to reach. The next change can be ordered only when the last one is
+ * in force and attested, so that a verifier can follow them one by one (src/verify/members/membership-chain.ts).
  */
 
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
@@ -36,7 +35,7 @@ export function orderMembership(
   if (order.command === 'removeNode' && isPendingAddition(members, order.node)) {
     return withdraw(turn, order, record);
   }
-  // Whoever ordered it may have meant to take back an addition.
+  // The node joined while this order waited, and the proposer may only have meant to withdraw its addition.
   if (order.command === 'removeNode' && joinedAt(members, order.node) > (proposal ?? Infinity))
     return refuse('ORDER_OVERTAKEN');
   const endsPromotion = order.command === 'removeNode' && isPendingPromotion(members, order.node);
@@ -44,14 +43,14 @@ export function orderMembership(
     return refuse('CHANGE_IN_PROGRESS', waitingFor(members));
   const changed = changeMembership(currentMembership(members), order);
   if (!changed.ok) return refuse(changed.fault, changed.detail);
-  // The membership names only the issuing keys with which its members came.
+  // The membership lists only the original issuing keys, so the renewed ones are checked here.
   if ('member' in order && members.issuers.size > 0) {
     const owner = issuerWith(turn.state, order.member.issuingKey);
     if (owner !== undefined)
       return refuse('NAME_OR_KEY_USED', `the issuing key is, or was, that of ${owner}`);
   }
   const voters = votersOf(changed.membership);
-  // Consensus would never carry out either of the next two, and the pending order would block all others.
+  // Consensus would never complete a change that fails one of the next two checks, and the pending order would block all others.
   if (voters.length > MAX_VOTERS) {
     return refuse(
       'TOO_MANY_MEMBERS',
@@ -68,8 +67,8 @@ export function orderMembership(
   if (refusal !== null) return refusal;
   if ('member' in order) {
     const { genesis, deps } = turn;
-    // Not at cluster time: it never goes back, and if a false reference had once taken it years ahead, no member could
-    // be added for as long. Whether the certificate is valid is checked for each measurement.
+    // The chain is not checked at cluster time, which never goes back: if a false reference had once moved it years ahead, no member could
+    // be added for as long. The certificate's validity is checked for each measurement.
     const fault = deps.statements.memberFault(order.member, genesis, null, deps.verifier);
     if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
   }
@@ -81,8 +80,8 @@ export function orderMembership(
 }
 
 /**
- * What the pending change is waiting for, and the remedy; undefined if it is not a new member. Only an addition can
- * safely be withdrawn (docs/guides/members.md).
+ * Says what the pending change waits for, and the remedy; undefined if it adds no member. Only an addition can safely be withdrawn
+ * (docs/operator.md).
  */
 function waitingFor(members: MembersState): string | undefined {
   const target = targetMembership(members);
@@ -97,8 +96,8 @@ function waitingFor(members: MembersState): string | undefined {
 }
 
 /**
- * The checkpoint that attests a change must satisfy the policy of the previous members as well, and those who have left
- * sign nothing. Without it no checkpoint would ever be published again.
+ * The checkpoint that attests a change must also satisfy the previous members' policy, and members that have left do not sign. Without that
+ * checkpoint, no other would ever be published.
  */
 function cannotAttest(before: Membership, after: Membership): CommandOutcome | null {
   const staying = votersOf(before).filter(({ id }) => memberOf(after, id) !== undefined);
@@ -111,7 +110,7 @@ function cannotAttest(before: Membership, after: Membership): CommandOutcome | n
   );
 }
 
-/** Leaf of the record that the member came into force; −1 for one of the genesis, and for nobody. */
+/** The leaf at which the member came into force; −1 for a genesis member and for an unknown node. */
 function joinedAt({ first, changes }: MembersState, node: string): number {
   if (memberOf(first, node) !== undefined) return -1;
   return changes.find(({ membership }) => memberOf(membership, node) !== undefined)?.inForce ?? -1;

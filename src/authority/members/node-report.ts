@@ -1,6 +1,6 @@
 /**
- * The daily report of a node: what is installed and configured there, which nothing else in the log shows. It states facts; whether
- * they meet any criteria is decided by whoever reads them (src/compliance). Testimony and record have the same fields.
+ * A node's daily report of what is installed and configured there, which nothing else in the log shows. It only states facts;
+ * src/compliance decides whether they meet the criteria. The node command and the record have the same fields.
  */
 
 import type { PosixSeconds } from '../../base/calendar.js';
@@ -20,11 +20,11 @@ export interface NodeReport {
     /** Edition of the allow-list. */
     readonly list: string;
     readonly tls: readonly string[];
-    /** Names of what is used here although the list does not have it. */
+    /** The algorithms that this node uses although they are not on the allow-list. */
     readonly exceptions: readonly string[];
   };
   readonly hostClock: ComparedClock;
-  /** Codes of what is wrong with the clock of the host. */
+  /** The codes of problems with the host's clock. */
   readonly hostFindings: readonly string[];
   readonly otherClocks: readonly ComparedClock[];
   /** Absent while the register has no TAA policy. */
@@ -43,9 +43,9 @@ export interface Safeguards {
   /** Absent if the keys are not encrypted. */
   readonly passphrase?:
     | {
-        /** Its file is on the volume of the keys, so a copy of that volume holds both. */
+        /** Whether the passphrase file is on the same volume as the keys, so that a copy of that volume holds both. */
         readonly besideKeys: boolean;
-        /** It is plainly easy to guess. */
+        /** Whether the passphrase is obviously easy to guess. */
         readonly weak: boolean;
       }
     | undefined;
@@ -57,30 +57,30 @@ export interface Safeguards {
   readonly policyUrl?: string | undefined;
 }
 
-/** Something whose changes the reports follow from one to the next. */
+/** A digest whose changes are tracked from one report to the next. */
 export interface Tracked {
   readonly digest: Uint8Array;
-  /** When the digest last became another, and the leaf of the last report with the one before. Absent: it never did. */
+  /** When the digest last changed, and the leaf of the last report with the previous digest. Absent if it never changed. */
   readonly changed?: { readonly after: number; readonly at: PosixSeconds } | undefined;
 }
 
 export const pageStates = ['registered', 'other', 'unreachable'] as const;
 
-/** The TAA policy is a file, and its page is on a web server: apply can see neither. */
+/** What the node found out about the TAA policy. Apply can see neither the policy's file nor its page on the web server. */
 export interface ExaminedPractice {
-  /** The record of the last step of its entry. */
+  /** The leaf of the last change to the policy's register entry. */
   readonly step: number;
-  /** 0: the entry holds no policy with all items. */
+  /** 0 if the entry holds no complete policy. */
   readonly version: number;
-  /** Values that it states, and that are not those in force. */
+  /** The names of the values that the policy states and that are no longer in force. */
   readonly outdated: readonly string[];
-  /** What its address served. */
+  /** What the policy's URL served. */
   readonly page: (typeof pageStates)[number];
 }
 
 export interface InstalledFiles {
   readonly count: number;
-  /** SHA-256 of their list with the SHA-256 of each. */
+  /** The SHA-256 of a list of the files with the SHA-256 of each. */
   readonly digest: Uint8Array;
 }
 
@@ -88,13 +88,13 @@ export interface HostFacts {
   readonly system: string;
   readonly kernel: string;
   readonly packages: readonly { readonly name: string; readonly version: string }[];
-  /** When a package was last installed or removed; absent if that cannot be told. */
+  /** When a package was last installed or removed; absent if unknown. */
   readonly updated?: PosixSeconds | undefined;
   /** The process runs as root. */
   readonly privileged: boolean;
-  /** It can gain no privileges, and its system calls are filtered. */
+  /** Whether the process cannot gain privileges and has its system calls filtered. */
   readonly confined: boolean;
-  /** TCP ports of others that can be reached from outside the host. */
+  /** The TCP ports of other programs that can be reached from outside the host. */
   readonly otherPorts: readonly number[];
 }
 
@@ -109,21 +109,21 @@ export interface ReportedKey {
   readonly name: string;
   readonly algorithm: string;
   readonly encrypted: boolean;
-  /** Of its certificate; absent for a key without one. */
+  /** The validity period of the key's certificate; absent for a key without one. */
   readonly from?: PosixSeconds | undefined;
   readonly until?: PosixSeconds | undefined;
 }
 
 export interface ComparedClock {
   readonly name: string;
-  /** That clock − TAA clock lies within offset ± uncertainty. Absent: there was nothing to compare. */
+  /** This clock − TAA clock lies within offset ± uncertainty. Absent if there was nothing to compare. */
   readonly difference?: { readonly offset: DurNs; readonly uncertainty: DurNs } | undefined;
 }
 
-/** Items of a list, and UTF-16 code units of a text. What is more is cut off, so that a report is never lost for its length. */
+/** The limits for items of a list and UTF-16 code units of a text. The excess is cut off, so that a report is never refused as too long. */
 export const MAX_LISTED = 32;
 const MAX_TEXT = 100;
-/** A part of an address is of no use, so it has the limit that `taactl practice publish` sets. */
+/** A truncated URL is useless, so URLs have the same limit as in `taactl practice publish`. */
 const MAX_URL = 2_000;
 
 const clipped = (text: string): string => text.slice(0, MAX_TEXT).replace(/\p{Surrogate}/gu, '\ufffd');
@@ -156,8 +156,8 @@ const texts = (reader: CborReader, key: string): readonly string[] =>
   reader.array(key, (value, path) => asText(value, { max: MAX_TEXT }, path), MAX_LISTED);
 
 /**
- * Of a testimony or a record.
- * @param version of the state machine: an earlier one must refuse what a later one added
+ * Reads the report from a node command or a record.
+ * @param version the state machine version; an earlier version must refuse the fields that a later one added
  * @throws CborError
  */
 export const readNodeReport = (reader: CborReader, version = SAFEGUARDS_SINCE): NodeReport => ({

@@ -1,4 +1,4 @@
-/** The nodes' testimony about themselves and their clocks. */
+/** Applies the commands in which nodes report on themselves and their clocks. */
 
 import { sha256 } from '../../base/crypto.js';
 import { personNamed } from '../../verify/members/people.js';
@@ -20,7 +20,7 @@ export function nodeStarted(turn: Turn, command: Of<'nodeStarted'>): CommandOutc
   return accept(leaf);
 }
 
-/** Whoever has a certificate of the cluster may read: `registered` says whether an order ever named them. */
+/** Anybody with a certificate of the cluster may read the log; `registered` says whether the reader is a registered person. */
 export function logRead(turn: Turn, { identity, count, address }: Of<'logRead'>): CommandOutcome {
   const name = identity.slice(identity.lastIndexOf('/') + 1);
   const registered = personNamed(turn.state.people.known, name) !== undefined;

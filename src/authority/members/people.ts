@@ -22,7 +22,7 @@ import { isSpent } from './revoked-keys.js';
 import type { State, WaitingOrder } from '../state.js';
 import type { Turn } from '../apply-context.js';
 
-/** Appointments between two changes of the members, as many as a step of their chain can carry. */
+/** The most appointments between two membership changes: as many as one step of the membership chain can carry. */
 export const MAX_APPOINTMENTS = MAX_STEP_PEOPLE;
 
 export interface PeopleState {

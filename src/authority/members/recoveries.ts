@@ -1,6 +1,6 @@
 /**
- * A recovery after the loss of a majority. What allows one member to continue alone is in src/verify/members/recovery.ts. From state machine
- * version 7 on, apply also makes sure that the loss of records loosens nothing.
+ * Applies a recovery after the loss of a majority. src/verify/members/recovery.ts decides whether one member may continue alone. From state
+ * machine version 7 on, apply also makes sure that the loss of records lifts no restriction.
  */
 
 import { parse } from '../../base/cbor-reader.js';
@@ -80,7 +80,7 @@ export function applyRecovery(
 
 type Restart = Pick<Recovery, 'at' | 'firstAudit' | 'firstNotice'>;
 
-/** @param at by the clock of the survivor's host. Cluster time cannot say it, because it stands still at the last surviving entry */
+/** @param at the time on the survivor's host. Cluster time cannot be used, because it stands still at the last surviving entry */
 function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: Turn, at: TaiNs): Restart {
   const age = at - genesis.createdAt;
   return {
@@ -92,7 +92,7 @@ function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: Turn, at:
 
 function restrictAfter(turn: Turn, recovery: Omit<Recovery, 'incident' | 'isConfirmed'>): void {
   const { leaf, lostFrom: since, at: until } = recovery;
-  // Somebody may have rejected them in the lost records.
+  // The lost records may contain rejections of the waiting orders.
   endAllWaiting(turn, 'RECOVERY');
   holdAll(turn, recovery);
   const incident = openIncident(turn, { cause: 'recovery', leaf, subscribers: [EVERYBODY] });

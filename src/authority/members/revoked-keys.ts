@@ -1,8 +1,8 @@
 /**
- * Keys that never come back, in any role: those that somebody reported as compromised, and issuing keys that were replaced. They are known
- * by the SHA-256 of their DER SubjectPublicKeyInfo, so that a key can be reported that the cluster has never seen.
+ * Retired keys, which are never accepted again in any role: keys reported as compromised, and issuing keys that were replaced. They are
+ * identified by the SHA-256 of their DER SubjectPublicKeyInfo, so that even a key that the cluster has never seen can be reported.
  *
- * A node destroys its copy of such a key and says so. Until then the key is kept as `heldBy` that node.
+ * A node destroys its copy of a retired key and reports that. Until then the key is marked as `heldBy` that node.
  */
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
@@ -24,12 +24,12 @@ export interface SpentKey {
 /** By hexadecimal SHA-256. */
 export type SpentKeys = ReadonlyMap<string, SpentKey>;
 
-/** Keys that the cluster has never seen can be reported, too. The limit keeps a stolen key of one person from filling the state. */
+/** Unknown keys can be reported too, so this limit keeps one person's stolen key from being used to fill the state. */
 export const MAX_SPENT_KEYS = 4_096;
 
 export const keyDigest = (spki: Uint8Array): string => hexOf(sha256(spki));
 
-/** Why this key may not be brought in by any order, or null. */
+/** The reason why no order may introduce this key, or null. */
 export function refusalOfKey(state: State, spki: Uint8Array): CommandRefusal | null {
   const spent = state.spentKeys.size === 0 ? undefined : state.spentKeys.get(keyDigest(spki));
   if (spent?.why === 'compromised' || isLostByDevice(state, spki)) return refuse('KEY_COMPROMISED');
@@ -42,7 +42,7 @@ function isLostByDevice({ devices }: State, spki: Uint8Array): boolean {
   return false;
 }
 
-/** Also while it is registered: what it signs does not count any more. */
+/** Whether the key is retired. Its signatures then no longer count, even while it is still registered. */
 export const isSpent = ({ spentKeys }: Pick<State, 'spentKeys'>, spki: Uint8Array): boolean =>
   spentKeys.size > 0 && spentKeys.has(keyDigest(spki));
 
@@ -51,14 +51,14 @@ export function spendKey(state: State, digest: string, spent: SpentKey): void {
   state.spentKeys = new Map([...state.spentKeys, [digest, spent]]);
 }
 
-/** A node says that it has no copy of the key any more. */
+/** Records that a node has destroyed its copy of a key. */
 export function keyDestroyed(
   turn: Turn,
   { key }: Extract<Testimony, { kind: 'keyDestroyed' }>,
 ): CommandOutcome {
   const digest = hexOf(key);
   const spent = turn.state.spentKeys.get(digest);
-  // Said twice, or of a key that nobody asked about.
+  // The report is a duplicate, or is about a key that this node did not have to destroy.
   if (spent === undefined || spent.heldBy !== turn.node) return accept(null);
   const leaf = turn.record('keyDestroyed', { key, why: spent.why });
   spendKey(turn.state, digest, { why: spent.why });
@@ -66,9 +66,9 @@ export function keyDestroyed(
   return accept(leaf);
 }
 
-// ---- as bytes ------------------------------------------------------------------------------------------------------
+// ---- encoding ------------------------------------------------------------------------------------------------------
 
-/** Absent while there are none. */
+/** Undefined while the map is empty. */
 export const spentKeysBody = (keys: SpentKeys): Map<string, CborObject> | undefined =>
   keys.size === 0 ? undefined : new Map([...keys].map(([digest, key]) => [digest, { ...key }]));
 

@@ -6,7 +6,7 @@ import { MAX_CREDENTIALS } from '../state.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Registers another key of a device, beside those that it has. */
+/** Registers an additional key for a device. */
 export const addCredential = orderKind(orderFormat('addCredential', { device, spki }), {
   roles: ['admin', 'security-officer'],
   approval: 'permits',

@@ -1,7 +1,7 @@
 import { bytes, orderFormat } from '../../verify/order-fields.js';
 import { orderKind } from './kind.js';
 
-/** Signs an order that waits for more signatures. The last one that it needs carries it out. Who may: `ClusterPolicy.approvals`. */
+/** Approves a waiting order; the last required approval executes it. `ClusterPolicy.approvals` says who may approve. */
 export const approveOrder = orderKind(
   orderFormat('approveOrder', {
     /** SHA-256 of the waiting order's statement. */

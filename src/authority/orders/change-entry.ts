@@ -11,12 +11,12 @@ const change: Field<Partial<EntryFields>> = {
   write: writeFields,
 };
 
-/** Takes an entry of the register to another stage, or corrects what is said of it. */
+/** Moves a register entry to another stage, or corrects its fields. */
 export const changeEntry = orderKind(
   orderFormat('changeEntry', {
     entry: uint(),
     kind: oneOf(entryKindNames),
-    /** The record of the last step that the signer saw. */
+    /** The leaf of the entry's last change that the signer saw. */
     after: uint(),
     stage: orNull(text({ min: 1, max: 64 })),
     change,
@@ -40,7 +40,7 @@ export const changeEntry = orderKind(
       const found = openEntryOf(register, order);
       if (!found.ok) return found.refusal;
       const { entry } = found;
-      // It was judged by how many must agree to the first stage.
+      // An order without a stage has only collected the approvals that the first stage requires.
       if (order.stage === null && entry.stage !== firstStage(entry.kind))
         return refuse('ENTRY_NOT_ALLOWED', `the order must name its stage, which is ${entry.stage}`);
       const stage = order.stage ?? entry.stage;

@@ -11,7 +11,7 @@ export const closeEntry = orderKind(
   orderFormat('closeEntry', {
     entry: uint(),
     kind: oneOf(entryKindNames),
-    /** The record of the last step that the signer saw. */
+    /** The leaf of the entry's last change that the signer saw. */
     after: uint(),
     outcome: oneOf(outcomes),
     reason,

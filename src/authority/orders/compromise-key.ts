@@ -24,7 +24,7 @@ import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 import type { RecordFields } from '../records.js';
 
-/** So many ids fit into a statement. Further devices are added by `enterDoubts`. */
+/** The number of device ids that fit into a statement. `enterDoubts` adds further devices. */
 export const MAX_UNIT_DEVICES = 256;
 
 const usesBody = ({
@@ -52,16 +52,16 @@ const keyUses: Field<KeyUses> = {
 
 export interface KeyReport {
   readonly spki: Uint8Array;
-  /** Since when somebody else may have had it; null: nobody knows. */
+  /** Since when somebody else may have had the key; null if unknown. */
   readonly since: TaiNs | null;
-  /** What the signer read in the log. `taactl audit verify` checks it. */
+  /** The uses of the key that the signer found in the log. `taactl audit verify` checks them. */
   readonly uses?: KeyUses | undefined;
   readonly reason: string;
 }
 
 /**
- * Somebody else may have this key: no order brings it in any more, in any role, and what an issuing key signs from now on does not count.
- * Whoever uses the key is restricted by an order of its own (`revokeCredential`, `suspendPerson`), which says what that means for them.
+ * Reports a key as compromised: no order can introduce it again in any role, and if it is an issuing key, its later signatures do not
+ * count. The device or person that uses the key is restricted by a separate order (`revokeCredential`, `suspendPerson`).
  */
 export const compromiseKey = orderKind(
   orderFormat<'compromiseKey', KeyReport>('compromiseKey', {
@@ -119,7 +119,7 @@ export const compromiseKey = orderKind(
         );
       const signs = holder !== undefined && equalBytes(holder.issuingKey, spki);
       const keepsDoubts = state.version >= DOUBTS_VERSION;
-      // It may be the key of a unit or a former issuing key. Which doubts follow is then unknown until somebody enters them.
+      // The key may be a unit's key or a former issuing key. The resulting doubts are then unknown until somebody enters them.
       const unattributed =
         keepsDoubts && (uses === undefined ? !isInUse : uses.partial === true) ? true : undefined;
       const leaf = record({ holder: holder?.id, issuing: signs ? true : undefined, unattributed });
@@ -152,7 +152,7 @@ export const compromiseKey = orderKind(
 const hasKey = ({ issuingKey, tlsKey }: Member, spki: Uint8Array): boolean =>
   equalBytes(issuingKey, spki) || (tlsKey !== null && equalBytes(tlsKey, spki));
 
-/** A member that was ordered in keeps its TLS key for good. Without enough of them nothing could ever be ordered again. */
+/** A member that joined by an order cannot change its TLS key. If too few members remained, no order could ever be committed again. */
 function canDoWithout(state: State, membership: Membership, spki: Uint8Array): boolean {
   const isOut = ({ tlsKey }: Member): boolean =>
     tlsKey !== null && (equalBytes(tlsKey, spki) || isSpent(state, tlsKey));

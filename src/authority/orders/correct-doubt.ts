@@ -24,7 +24,7 @@ export const correctDoubt = orderKind(
       if (known.length === 0) return refuse('DOUBT_UNKNOWN');
       if (since !== null && since > until)
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');
-      // A typing error in the year would otherwise put every certificate in doubt that is yet to be issued.
+      // Otherwise a mistyped year would put all future certificates in doubt.
       if (until > turn.time && known.every((one) => until > one.until))
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends in the future');
       const leaf = record();

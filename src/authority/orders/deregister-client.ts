@@ -19,7 +19,7 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     const known = devices.get(order.device)?.device;
     if (known === undefined) return refuse('DEVICE_UNKNOWN');
     if (known.lastSequence > 0) return refuse('DEVICE_MEASURED');
-    // It could be registered again, and would then work without a release.
+    // Otherwise the device could be registered again, and would then work without a release.
     if (known.held === true) return refuse('DEVICE_HELD');
     if (known.credentials.some(({ compromised }) => compromised))
       return refuse('KEY_COMPROMISED', 'a key of it is refused for ever, so that it stays on the register');

@@ -1,6 +1,6 @@
 /**
- * Tells whether an order would be refused now, by running the rules that apply runs. Every order makes all of its checks, then appends
- * its record, and only then changes the state (see `Turn.record`). A dry run ends at that record, so it changes nothing.
+ * Checks whether an order would be refused now, by running the same code as apply. Every order makes all of its checks, then appends its
+ * record, and only then changes the state (see `ApplyContext.record`). A dry run ends at that record, so it changes nothing.
  */
 
 import { hexOf } from '../../base/bytes.js';
@@ -19,7 +19,7 @@ export interface UnsignedOrder {
   readonly statement: Uint8Array;
   /** The detached body that the order names; empty if it names none. */
   readonly body: Uint8Array;
-  /** Who would sign it. An order that already waits for approval is checked with its own signer and body instead. */
+  /** The person who would sign. An order that already waits for approval is checked with its own signer and body instead. */
   readonly signer: string;
   /** The cluster time at which it would be applied. */
   readonly time: TaiNs;

@@ -7,7 +7,7 @@ import { accept, refuse } from '../refusals.js';
 import type { Turn } from '../apply-context.js';
 import { orderKind } from './kind.js';
 
-/** In one order. Its statement has at most 16 KiB. */
+/** The most doubts in one order, whose statement is limited to 16 KiB. */
 export const MAX_ENTERED = 128;
 
 const doubts: Field<readonly Doubt[]> = {

@@ -4,7 +4,7 @@ import { accept, refuse } from '../refusals.js';
 import { eraseDocument as erase } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
-/** Erases a document, or the texts of an entry, at every node and for ever. The log keeps its salted hash, from which nothing follows. */
+/** Permanently erases a document, or the texts of an entry, on every node. The log keeps only its salted hash, which reveals nothing. */
 export const eraseDocument = orderKind(
   orderFormat('eraseDocument', { document: bytes({ length: 32 }), reason }),
   {

@@ -6,10 +6,10 @@ import { accept, refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';
 
-/** Their hashes fit into one record. */
+/** The number of hashes that fit into one record. */
 const AT_ONCE = 1_024;
 
-/** Erases the names and contacts that a subscriber had before, at every node and for ever. The log keeps their salted hashes. */
+/** Permanently erases a subscriber's former names and contacts on every node. The log keeps their salted hashes. */
 export const eraseSubscriber = orderKind(
   orderFormat('eraseSubscriber', { subscriber: text({ min: 1, max: 64 }), reason }),
   {
@@ -32,7 +32,7 @@ export const eraseSubscriber = orderKind(
   },
 );
 
-/** Hashes, hexadecimal, of the contacts in force, and of what waiting orders bring. */
+/** The hexadecimal hashes of the current subscriber details and of the bodies of waiting orders. */
 const inUse = ({ outbox, people }: State): ReadonlySet<string> =>
   new Set([
     ...[...outbox.subscribers.values()].flatMap(({ details }) => (details === null ? [] : [hexOf(details)])),

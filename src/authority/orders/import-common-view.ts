@@ -45,7 +45,7 @@ export const importCommonView = orderKind(orderFormat('importCommonView', { of: 
   },
 });
 
-/** From version 6 on with what may be wrong with the file: a warning that stays on record beside the result. */
+/** Describes a receiver's file. From version 6 on, this includes the file's defects, which stay on record as a warning. */
 const receiverOf = (file: CggttsFile, bytes: Uint8Array, version: number) => ({
   version: file.version,
   laboratory: printable(file.laboratory),

@@ -1,7 +1,7 @@
 /**
- * All orders that people can give. Each is described once, in its own file; from the list below follow the type `Order`, how
- * orders are read and written, who may give them, what they do, and what an auditor compares. Orders about members and people have
- * their fields in src/verify, which follows them offline and says why (src/verify/members/membership-orders.ts).
+ * The list of all orders. Each order is defined once, in its own file. The type `Order`, the encoding, the permitted roles, the effects and
+ * the auditors' checks all derive from this list. The fields of orders about members and people are declared in src/verify, which follows
+ * them offline (see src/verify/members/membership-orders.ts for the reason).
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -124,7 +124,7 @@ type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N
 const byName: { readonly [N in keyof Values]: OrderKind<N, Values[N]> } = kinds;
 
 export type OrderName = keyof Values;
-/** An order, or one of these names. */
+/** Any order, or only those with the names `N`. */
 export type Order<N extends OrderName = OrderName> = { [P in N]: { readonly command: P } & Values[P] }[N];
 
 /** An order with its envelope: what a person signs. */
@@ -134,17 +134,20 @@ export interface OrderStatement extends OrderHead {
 
 export const orderNames: readonly OrderName[] = Object.values(kinds).map(({ command }) => command);
 
-/** The state machine version that first knew an order. */
+/** The state machine version that introduced an order. */
 const knownSince = (name: OrderName): number => byName[name].since ?? OLDEST_VERSION;
 
-/** The state machine version that this very order needs. */
+/** The state machine version that this order needs with these particular values. */
 export const versionFor = <N extends OrderName>(order: Order<N>): number =>
   Math.max(knownSince(order.command), byName[order.command].needs?.(order) ?? 0);
 
 const isAboutPerson = (order: { readonly command: string }): order is PersonOrder =>
   order.command in personOrders;
 
-/** How many must sign it, and who they are. @param hasWaited an order that had to wait once does not take fewer signatures later */
+/**
+ * How many people must sign the order, and who may.
+ * @param hasWaited an order that has had to wait never needs fewer signatures later
+ */
 export function questionOf<N extends OrderName>(
   order: Order<N>,
   people: People,
@@ -163,13 +166,13 @@ export function questionOf<N extends OrderName>(
   };
 }
 
-/** Why an order ended that waited, without a vote. */
+/** Why a waiting order ended without a vote. */
 export type Lapse = 'EXPIRED' | 'SIGNER_SUSPENDED' | 'SIGNER_KEY_REPLACED' | 'OVERTAKEN' | 'RECOVERY';
 
 /**
- * Whether an order that takes effect ends another one that waits. A suspended or replaced key may be somebody else's, and then nobody
- * knows what those who signed were told.
- * @param waiting null if its statement is not known: then it is a registration
+ * Why an order that takes effect ends a waiting order, or null if it does not. Suspending a signer or replacing their key ends it, because
+ * the key may be in other hands and the other signers may have been misled.
+ * @param waiting null if its statement is unknown, which means that it is a registration
  */
 export function endedBy<N extends OrderName>(
   order: Order<N>,
@@ -190,7 +193,7 @@ export function endedBy<N extends OrderName>(
 const isSame = (a: unknown, b: string | Uint8Array): boolean =>
   a instanceof Uint8Array && b instanceof Uint8Array ? equalBytes(a, b) : a === b;
 
-/** Its statement names a client, and must not stand in the log. */
+/** Whether the order's statement names a client, and so must not be stored in the log. */
 export const namesClient = (name: OrderName): boolean => byName[name].namesClient === true;
 
 /** For the table of docs/reference/access.md. */
@@ -209,7 +212,7 @@ export const mayOrder = (role: Role, name: OrderName): boolean =>
 /** The type of the record that an order makes. */
 export const recordTypeOf = (name: OrderName): RecordType => byName[name].record;
 
-// ---- as bytes ------------------------------------------------------------------------------------------------------
+// ---- encoding ------------------------------------------------------------------------------------------------------
 
 const bodyOf = <N extends OrderName>(order: Order<N>) => byName[order.command].write(order);
 
@@ -217,8 +220,8 @@ export const statementOf = ({ order, ...head }: OrderStatement): Uint8Array =>
   encodeOrder(head, order.command, bodyOf(order));
 
 /**
- * @param version of the state machine. Later orders are unreadable under it, even if this program knows them: older programs
- *   cannot read them, and all nodes must make the same record of the refusal
+ * @param version the state machine version. Orders of later versions are unreadable even if this program knows them, because older programs
+ * cannot read them and all nodes must record the same refusal
  * @throws CborError
  */
 export function orderIn(statement: Uint8Array, version = SUPPORTED_VERSION): OrderStatement {
@@ -241,7 +244,7 @@ export interface Submitted {
   /** The detached body with its salt; both empty if the order names none. */
   readonly body: Uint8Array;
   readonly bodySalt: Uint8Array;
-  /** See `Given`. */
+  /** See `OrderContext`. */
   readonly proposal?: LeafIndex;
   readonly vote: Given['vote'];
 }
@@ -254,7 +257,7 @@ export const detailsOf = <N extends OrderName>(order: Order<N>): Uint8Array | nu
 export const documentsNamedBy = <N extends OrderName>(order: Order<N>): readonly Uint8Array[] =>
   byName[order.command].documents?.(order) ?? [];
 
-/** Carries out an order. Its detached body is kept if it was accepted; that of an order that waited is kept already. */
+/** Applies an order and, if it is accepted, stores its detached body. The body of an order that waited is already stored. */
 export function obey<N extends OrderName>(turn: Turn, order: Order<N>, submitted: Submitted): CommandOutcome {
   const { body, bodySalt, proposal } = submitted;
   for (const spki of byName[order.command].brings?.(order, body) ?? []) {
@@ -278,7 +281,10 @@ export function givenBy<N extends OrderName>(turn: Turn, order: Order<N>, submit
   };
 }
 
-/** What the record of an order repeats of it. @param nonce of its statement */
+/**
+ * The type of the order's record, and the fields that it copies from the order.
+ * @param nonce the nonce of the order's statement
+ */
 export function recordOf<N extends OrderName>(
   order: Order<N>,
   nonce: Uint8Array,

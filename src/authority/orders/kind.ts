@@ -1,4 +1,4 @@
-/** What is particular to one order: each has a file in this folder that says all of it. ./index.ts lists them. */
+/** The interface that defines one kind of order. Each kind has a file in this folder, and ./index.ts lists them. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { OrderFormat } from '../../verify/order-fields.js';
@@ -13,14 +13,14 @@ import type { Exact } from '../records/fields.js';
 import type { CborObject } from '../../base/cbor.js';
 
 /**
- * What restricts takes effect at once, with one signature. What permits something or changes rules, and the routine of operators, need
- * as many as the policy says for the class.
+ * Restrictions (`atOnce`) take effect with one signature. Permissions and rule changes (`permits`) and operators' routine work (`routine`)
+ * need as many signatures as the policy sets for the class.
  */
 export type ApprovalClass = 'atOnce' | keyof Approvals;
 
 export type Vote = 'approved' | 'rejected' | 'withdrawn';
 
-/** An order as it reaches its effect: its signature, role and time have been checked. */
+/** What an order's `apply` gets besides its values. The signature, role and expiry have already been checked. */
 export interface Given<More = object> {
   readonly by: Person;
   readonly signed: SignedOrder;
@@ -30,8 +30,8 @@ export interface Given<More = object> {
   /** The record of its proposal, if it had to wait for more signatures. */
   readonly proposal?: LeafIndex;
   /**
-   * Appends the order's record: what the record repeats of the order, the signature, and these fields.
-   * @throws RecordTooLong before anything has changed, if called before the state is
+   * Appends the order's record: its `recordFields`, the signature, and the fields in `more`.
+   * @throws RecordTooLong so call it before changing the state
    */
   readonly record: (more?: More) => LeafIndex;
   /**
@@ -54,31 +54,36 @@ type GivenWith<T extends RecordType, Repeated> =
     : Omit<Given, 'record'> & { readonly record: (more: Remaining<T, Repeated>) => LeafIndex };
 
 interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = Given> {
-  /** The state machine version that first knew the order, if there was one without it. */
+  /** The state machine version that introduced the order; absent if all supported versions know it. */
   readonly since?: number;
-  /** The state machine version that these values need, if a later one than the order itself. */
+  /** The state machine version that these values need, if it is later than `since`. */
   readonly needs?: (order: V) => number;
-  /** For its row in docs/reference/access.md: what the name of a field does not say, in Markdown. */
+  /** Markdown notes on fields whose names do not explain them, for the order's row in docs/access.md. */
   readonly notes?: { readonly [K in keyof V]?: string };
-  /** Who may give it. */
+  /** The roles that may give the order. */
   readonly roles: readonly PersonRole[];
   readonly approval: ApprovalClass;
-  /** If it depends on what is ordered. */
+  /** Overrides `approval` if the class depends on the order's values. */
   readonly approvalOf?: (order: V) => ApprovalClass;
   /** Whether an order of the class `atOnce` takes as many signatures as a permission does. */
   readonly isGrave?: (order: V, people: People, approvals: Approvals) => boolean;
-  /** Fields of waiting orders that end with this one, because they would lift what it imposes. Somebody approves them who knows of it. */
+  /**
+   * The fields of the waiting orders that this order ends, because they would lift its restriction. They must be proposed again, so that
+   * the approvers know of the restriction.
+   */
   readonly ends?: (order: V) => Readonly<Record<string, string | Uint8Array>>;
-  /** Public keys that the order brings in. None of them may have been lost or given up before. */
+  /** The public keys that the order introduces. None of them may be compromised or retired. */
   readonly brings?: (order: V, body: Uint8Array) => readonly Uint8Array[];
   readonly record: T;
-  /** The fields of the record that repeat the order. Auditors compare them with what was signed. */
+  /** The fields that the record copies from the order. Auditors compare them with what was signed. */
   readonly repeats: (order: { readonly command: N } & V, nonce: Uint8Array) => Repeated;
-  /** Its statement names a client, and is therefore kept beside the log. */
+  /** Set if the statement names a client, and is therefore stored outside the log. */
   readonly namesClient?: true;
   /** The detached body that the order names: SHA-256(salt ‖ body), or null. */
   readonly details?: (order: V) => Uint8Array | null;
-  /** Salted hashes of the documents that it names: files beside the log. A node proposes it once a majority has them on disk. */
+  /**
+   * The salted hashes of the documents (files outside the log) that the order names. A node proposes it once a majority has them on disk.
+   */
   readonly documents?: (order: V) => readonly Uint8Array[];
   /** Makes every check, then appends the record, then changes the state. ./dry-run.ts relies on this sequence. */
   readonly obey: (turn: Turn, order: { readonly command: N } & V, given: G) => CommandOutcome;

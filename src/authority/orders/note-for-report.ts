@@ -6,14 +6,14 @@ import { readMonth } from '../commands/values.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** In bytes: some paragraphs. */
+/** In bytes; enough for a few paragraphs. */
 export const MAX_NOTE = 4_000;
 
 const month: Field<Month> = { read: readMonth, write: formatMonth };
 
 /**
- * A special note in the monthly report of one subscriber, or of all of them if none is named. Its text is the detached body. A report that
- * was made already gets a correction with it.
+ * Adds a special note to the monthly report of one subscriber, or of all if none is named. The note is the detached body. A report that
+ * already exists is corrected to include it.
  */
 export const noteForReport = orderKind(
   orderFormat('noteForReport', { subscriber: text({ max: 64 }), month, details }),

@@ -7,7 +7,7 @@ import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../entries
 import { orderKind } from './kind.js';
 import type { RecordFields } from '../records.js';
 
-/** What is imported together stands in one order: all of it, or nothing. */
+/** The most entries in one order. An import is a single order, so that it takes effect completely or not at all. */
 export const MAX_OPENED = 100;
 
 const entriesBody = (entries: readonly NewEntry[]): RecordFields<'entryOpened'>['entries'] =>

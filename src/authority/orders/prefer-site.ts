@@ -3,7 +3,7 @@ import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
-/** Where the leader should be; null: anywhere. The leader then transfers leadership there (src/node/membership/raft-target.ts). */
+/** Sets the preferred site of the leader (null: none). The leader then transfers leadership there (src/node/membership/raft-target.ts). */
 export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(text({ min: 1, max: 64 })) }), {
   notes: { site: 'where the leader should be; `null`: anywhere' },
   roles: ['admin'],

@@ -13,7 +13,7 @@ import { welcome } from '../subscribers/subscribers.js';
 import { auditPolicy, details } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** The id of the device that a registration creates. The signer knows it in advance; to others it means nothing. */
+/** The id of the device that a registration creates. The signer can compute it in advance; to others it is opaque. */
 export const deviceIdOf = (nonce: Uint8Array): string =>
   `d-${hexOf(sha256(concat([orderDomain, nonce]))).slice(0, 16)}`;
 
@@ -48,7 +48,7 @@ export const registerClient = orderKind(
       if (!isClientOf(order.identity, genesis.clusterId)) return refuse('IDENTITY_NOT_ALLOWED');
       if (state.identities.has(order.identity) || state.devices.has(id)) return refuse('ALREADY_REGISTERED');
       if (state.devices.size >= MAX_DEVICES) return refuse('TOO_MANY_DEVICES');
-      // Otherwise one person could permit here what several must sign for a device that is registered.
+      // Otherwise one person could grant policy overrides at registration that need several signatures afterwards.
       if (Object.keys(order.policy).length > 0 && (state.policy.approvals?.permits?.signatures ?? 1) > 1)
         return refuse('POLICY_NOT_ALLOWED', 'register it without exceptions, then order them by themselves');
       const statement = turn.detached(signed.statement);

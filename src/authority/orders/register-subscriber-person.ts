@@ -4,7 +4,7 @@ import { refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';
 
-/** Somebody who may read what belongs to one subscriber. No order is for this role, so they sign and approve nothing. */
+/** Registers a person who may read one subscriber's data. This role may give no order, so such people sign and approve nothing. */
 export const registerSubscriberPerson = orderKind(personOrders.registerSubscriberPerson, {
   since: 6,
   roles: ['admin'],
@@ -18,7 +18,7 @@ export const registerSubscriberPerson = orderKind(personOrders.registerSubscribe
     spki,
   }),
   brings: ({ spki }) => [spki],
-  // A mistyped id would use up the name, and open the data of whoever gets that id later.
+  // A mistyped id would use up the person's name, and expose the data of whoever gets that id later.
   obey: (turn, order, given) =>
     isKnown(turn.state, order.subscriber)
       ? orderPeople(turn, order, given)

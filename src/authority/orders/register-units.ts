@@ -8,15 +8,15 @@ import { details, device } from './fields.js';
 import { orderKind } from './kind.js';
 
 /**
- * Replaces the certificates of the device's time-stamping units. They name the TSA, so that they are kept as a detached
- * body, and the state holds only the salted hash of the list (src/verify/moment/units.ts).
+ * Replaces the certificates of the device's time-stamping units. They name the TSA, so they are kept as a detached body, and the state
+ * holds only the salted hash of the list (src/verify/moment/units.ts).
  */
 export const registerUnits = orderKind(
   orderFormat('registerUnits', {
     device,
-    /** What the person saw; the order is refused if it has changed since. */
+    /** The hash that the signer saw; the order is refused if it has changed since. */
     replaces: orNull(details),
-    /** Null: it has none any more. */
+    /** Null removes all units. */
     details: orNull(details),
   }),
   {

@@ -6,7 +6,7 @@ import { restricted, restrictionFields } from '../audits/standing.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Lifts the stop order that stands against a device. */
+/** Lifts the stop order against a device. */
 export const releaseClient = orderKind(orderFormat('releaseClient', { device, reason }), {
   roles: ['admin'],
   approval: 'permits',

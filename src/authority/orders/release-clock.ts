@@ -12,7 +12,7 @@ export const releaseClock = orderKind(
     notes: { clock: 'node', what: '`latch`, `highWater`, `leap`' },
     roles: ['admin'],
     approval: 'permits',
-    // What the clock latches after its release is another matter.
+    // Other waiting releases end, because they must not clear a latch that the clock sets after this release.
     ends: ({ clock, what }) => ({ command: 'releaseClock', clock, what }),
     record: 'clockRelease',
     repeats: (order) => ({ clock: order.clock, what: order.what, reason: order.reason }),

@@ -7,7 +7,7 @@ import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Devices in one order. More would not leave room for the staff in a signed statement. */
+/** The most devices in one order. More would leave no room for the staff list in the signed statement. */
 export const MAX_RELEASED = 256;
 
 const names = (most: number): Field<readonly string[]> => ({
@@ -27,7 +27,7 @@ export const activeStaff = (
  */
 export const releaseHeld = orderKind(
   orderFormat('releaseHeld', {
-    /** Names the recovery. Its leaf would not: two recoveries from one backup have the same. */
+    /** Identifies the recovery. Its leaf would not, because two recoveries from one backup have the same leaf. */
     recoveredAt: instant,
     devices: names(MAX_RELEASED),
     staff: names(MAX_PEOPLE),

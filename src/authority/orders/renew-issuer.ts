@@ -10,9 +10,9 @@ import { node } from './fields.js';
 import { orderKind } from './kind.js';
 
 /**
- * Gives a member a new issuing certificate, for the key that it has or for a new one, which takes the place of the old key in the same
- * entry. The membership that checkpoints name does not change: verifiers accept a statement for its certificate's own chain and identity.
- * So what the old key signed stays valid. A node's other keys are what the others know it by: with a new one it is a new member.
+ * Gives a member a new issuing certificate, for its present key or for a new one that replaces the old key in the same entry. The
+ * membership that checkpoints name does not change, because verifiers accept a statement by its certificate's own chain and identity. So
+ * what the old key signed stays valid. A node's other keys are its identity: changing one of them makes it a new member.
  */
 export const renewIssuer = orderKind(
   orderFormat('renewIssuer', { node, certificate: bytes({ min: 1, max: 8192 }) }),
@@ -49,7 +49,7 @@ export const renewIssuer = orderKind(
   },
 );
 
-/** A new key is nobody's: each has one purpose. */
+/** Finds the device, node or person that has this key. A new key must have no owner, because each key has one purpose. */
 function ownerOf(state: State, spki: Uint8Array): string | undefined {
   for (const { device } of state.devices.values())
     if (device.credentials.some((key) => equalBytes(key.spki, spki))) return device.id;

@@ -3,7 +3,7 @@ import { judgeCredential } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** A suspended key of a device counts again. */
+/** Restores a suspended key of a device. */
 export const restoreCredential = orderKind(orderFormat('restoreCredential', { device, spki, reason }), {
   roles: ['admin', 'security-officer'],
   approval: 'permits',

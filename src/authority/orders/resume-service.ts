@@ -4,7 +4,7 @@ import { accept, refuse } from '../refusals.js';
 import { end, narrowed, subscribersIn, withdraw } from '../subscribers/interruptions.js';
 import { orderKind } from './kind.js';
 
-/** Ends an interruption, or calls off one that has not begun. */
+/** Ends an interruption, or cancels one that has not begun. */
 export const resumeService = orderKind(
   orderFormat('resumeService', {
     /** Leaf of the order that interrupts the service. */

@@ -12,7 +12,7 @@ import { orderKind } from './kind.js';
 export interface Revocation {
   readonly device: string;
   readonly spki: Uint8Array;
-  /** Since when somebody else may have had it; absent: nobody knows. */
+  /** Since when somebody else may have had the key; absent if unknown. */
   readonly since?: TaiNs | undefined;
   readonly reason: string;
 }
@@ -24,7 +24,7 @@ const format = orderFormat<'revokeCredential', Revocation>('revokeCredential', {
   reason,
 });
 
-/** Somebody else may have the key: it is refused for ever, for every device that has it. */
+/** Permanently revokes a compromised key, for every device that has it. */
 export const revokeCredential = orderKind(format, {
   since: 6,
   needs: ({ since }) => (since === undefined ? 6 : 7),
@@ -50,7 +50,7 @@ export const revokeCredential = orderKind(format, {
   },
 });
 
-/** Tells the subscribers whose devices had the key. */
+/** Notifies the subscribers whose devices had the key. */
 function tellHolders(turn: Turn, order: Revocation, leaf: LeafIndex): void {
   const { devices, version } = turn.state;
   const holders = [...devices.values()]
@@ -64,7 +64,7 @@ function tellHolders(turn: Turn, order: Revocation, leaf: LeafIndex): void {
     notify(subscribers, order.device);
     return;
   }
-  // Each notice names a device of its own reader, so that nobody learns of another subscriber's device.
+  // Each notice names one of the recipient's own devices, so that nobody learns of another subscriber's device.
   for (const subscriber of [...new Set(subscribers)].sort()) {
     const own = holders.filter((holder) => holder.subscriber === subscriber).map(({ id }) => id);
     notify([subscriber], own.includes(order.device) ? order.device : (own.sort()[0] ?? order.device));

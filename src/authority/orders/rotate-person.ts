@@ -2,7 +2,7 @@ import { personOrders, personRoles } from '../../verify/members/person-orders.js
 import { orderPeople } from '../members/people.js';
 import { orderKind } from './kind.js';
 
-/** Everybody may replace their own key; `changePeople` says who else. */
+/** Everybody may replace their own key; `changePeople` decides who may replace another person's. */
 export const rotatePerson = orderKind(personOrders.rotatePerson, {
   roles: personRoles,
   approval: 'permits',

@@ -7,7 +7,7 @@ import type { Turn } from '../apply-context.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Of what a person writes to subscribers. */
+/** The size limit of a person's message to subscribers. */
 export const MAX_MESSAGE_BYTES = 8_192;
 
 const instant: Field<TaiNs> = {
@@ -18,19 +18,19 @@ const instant: Field<TaiNs> = {
 const format = orderFormat('sendNotice', {
   /** A planned interruption; when an interruption is expected to end; or that what the TAA discloses changes. */
   about: oneOf(['interruption', 'recovery', 'disclosure']),
-  /** Null: all of them. */
+  /** Null for all subscribers. */
   subscriber: orNull(text({ min: 1, max: 64 })),
-  /** What it is about; null: the whole service. */
+  /** The affected site; null for the whole service. */
   site: orNull(text({ min: 1, max: 64 })),
   /** Null for a recovery. */
   from: orNull(instant),
   /** Null for a disclosure. */
   until: orNull(instant),
-  /** The person's own words, UTF-8, as they are sent. */
+  /** The hash of the person's message, which is UTF-8 and is sent as written. */
   details: orNull(details),
 });
 
-/** Tells subscribers what no node can know by itself. */
+/** Sends subscribers a notice about something that no node can know by itself. */
 export const sendNotice = orderKind(format, {
   since: 6,
   notes: {
@@ -68,7 +68,7 @@ export const sendNotice = orderKind(format, {
 
 type Given = OrderOf<typeof format>;
 
-/** What has begun is no longer planned, but may still be told. */
+/** An interruption that has already begun may still be announced. */
 function isPeriodOf({ about, from, until }: Given, now: TaiNs): boolean {
   switch (about) {
     case 'interruption':

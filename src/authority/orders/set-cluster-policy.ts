@@ -31,7 +31,8 @@ export const setClusterPolicy = orderKind(
     needs: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
     approval: 'permits',
     record: 'clusterPolicy',
-    // It holds the whole policy: auditors apply the change to the one before (src/auditor/checks/orders.ts).
+    // The record holds the whole new policy instead; auditors check it by applying the change to the previous one
+    // (src/auditor/checks/orders.ts).
     repeats: () => ({}),
     obey: (turn, order, { record }) => {
       const { state, genesis } = turn;

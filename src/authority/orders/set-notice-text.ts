@@ -9,8 +9,8 @@ import { orderKind } from './kind.js';
 export const MAX_TEXT_BYTES = 16_384;
 
 /**
- * Replaces the text of one kind of notice. What it mentions is judged where it is given (src/notices/template.ts), and not here: later
- * programs know more, and all nodes must say the same.
+ * Replaces the template of one kind of notice. Its variables are checked before the order is given (src/notices/template.ts), not here:
+ * later programs know more variables, and all nodes must reach the same result.
  */
 export const setNoticeText = orderKind(
   orderFormat('setNoticeText', {

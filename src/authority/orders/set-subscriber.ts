@@ -7,16 +7,16 @@ import { MAX_SUBSCRIBERS, farewell, subscriberIn } from '../subscribers/subscrib
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Name, language and contacts of a subscriber: whom the TAA tells what concerns its devices, and how. */
+/** Sets a subscriber's name, language and contacts, which determine where and how notices are delivered. */
 export const setSubscriber = orderKind(
   orderFormat('setSubscriber', {
     /** Opaque id, as devices are registered with it. */
     subscriber: text({ min: 1, max: 64 }),
-    /** What the person saw; the order is refused if it has changed since. */
+    /** The hash that the signer saw; the order is refused if it has changed since. */
     replaces: orNull(details),
     /** Null: the subscriber is reached by the SDK only. */
     details: orNull(details),
-    /** Notices from this number on are owed to the contacts again; null: what did not arrive yet, and what comes. */
+    /** Notices from this number on are delivered to the contacts again. If null, only undelivered and future notices are. */
     again: orNull(uint()),
   }),
   {
@@ -50,7 +50,7 @@ export const setSubscriber = orderKind(
       if (full !== null) return full;
       const leaf = record();
       if (order.details !== null) keepNames(names, { hash: order.details, subscriber: order.subscriber });
-      // Which contact is new, the state does not know: each gets what any of them still lacked, rather twice than never.
+      // The state does not know which contact is new, so each gets every notice that any contact lacked. A duplicate is better than a loss.
       const from = order.again ?? (known.contacts.length === 0 ? leaf : Math.min(...known.contacts));
       const contacts = (said?.contacts ?? []).map(() => from);
       subscribers.set(order.subscriber, { ...known, details: order.details, contacts });

@@ -15,8 +15,8 @@ import { device } from './fields.js';
 import { orderKind, type GivenFor } from './kind.js';
 
 /**
- * Stops a device. This also affects audits that are under way: nothing that was measured before the stop is certified after it.
- * A node that cannot commit the order carries it out all the same and has it recorded later.
+ * Stops a device. This also affects audits that are under way: nothing that was measured before the stop is certified after it. A node that
+ * cannot commit the order executes it anyway and has it recorded later.
  */
 export const stopClient = orderKind(orderFormat('stopClient', { device, reason }), {
   roles: ['admin', 'operator', 'security-officer'],
@@ -28,7 +28,7 @@ export const stopClient = orderKind(orderFormat('stopClient', { device, reason }
     const entry = turn.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     const { stop } = entry.device;
-    // One that only an interruption of the service or a hold stopped would issue again when that ends.
+    // A stop that only comes from an interruption or a hold is replaced, because the device would issue again when that ends.
     if (stop !== null && isOrderedStop(stop)) {
       return turn.state.version >= 6 && isDated(turn.happened)
         ? accept(recordStop(turn, entry, given, stop.leaf))
@@ -41,20 +41,20 @@ export const stopClient = orderKind(orderFormat('stopClient', { device, reason }
     voidForStop(turn, new Set([order.device]));
     const subscribers = [entry.device.subscriber];
     tell(turn, { kind: 'deviceStopped', leaf, subscribers, facts: { device: order.device } });
-    // Who was stopped without a fault of its own, and without notice, is owed an explanation.
+    // A device that was passing its audits is stopped without notice, so its subscriber is due an explanation.
     if (wasWell && stop === null) openIncident(turn, { cause: 'emergencyStop', leaf, subscribers });
     return accept(leaf);
   },
 });
 
-/** A node that never knew the time can say that it carried out a stop, but not when. */
+/** Whether the time of a delayed stop is known. A node that never knew the time can only report that it executed the stop. */
 export const isDated = (happened: Happened | undefined): happened is Happened =>
   happened !== undefined && happened.earliest > 0n;
 
 /**
- * Puts on record that a node had carried out a stop order before the record that is known of the stop. Evidence about that time rests
- * on it; what stands against the device stays as it is.
- * @param known leaf of that record
+ * Records that a node had executed a stop order earlier than the existing record of the stop says. Evidence about that period depends on
+ * this; the stop in force does not change.
+ * @param known the leaf of the existing record
  */
 export function dateBackStop(turn: Turn, id: string, given: GivenFor<'stopOrder'>, known: LeafIndex): void {
   const entry = turn.state.devices.get(id);
@@ -70,7 +70,7 @@ function recordStop(
   const leaf = record({ extends: known, ...restrictionFields(turn.state, entry.device), ...turn.delay });
   entry.device = restricted(turn.state, entry.device);
   if (isDated(turn.happened)) {
-    // Reports may have been made that count on the device until then.
+    // Existing reports may assume that the device was not stopped in this period.
     const seconds = (time: TaiNs): bigint => time / NS_PER_S;
     const { subscriber } = entry.device;
     bearsOnReports(turn, leaf, {

@@ -3,7 +3,7 @@ import { judgeCredential } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** A key of a device counts no more, until it is restored. What it signed and is not certified yet is void. */
+/** Suspends a key of a device until it is restored. Uncertified audits that the key signed are voided. */
 export const suspendCredential = orderKind(orderFormat('suspendCredential', { device, spki, reason }), {
   roles: ['admin', 'security-officer'],
   approval: 'atOnce',

@@ -8,16 +8,13 @@ import { tell } from '../subscribers/outbox.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 
-/**
- * Interrupts the service. What is planned is told to subscribers at once, and begins after the period of notice that the policy asks
- * for. An emergency needs none, begins at once, and opens an incident.
- */
+/** Another program that uses the store, or null. With a shared store, neither the stop file nor the certificates are reliable. */
 export const suspendService = orderKind(
   orderFormat('suspendService', {
     scope: serviceScope,
-    /** Null: an emergency. */
+    /** Null for an emergency. */
     from: orNull(instant),
-    /** When the service goes on by itself; null: when somebody orders it. */
+    /** When the service resumes automatically; null if it resumes only by an order. */
     until: orNull(instant),
     reason,
   }),

@@ -6,7 +6,7 @@ import { faultOfScope, narrowed, plan, subscribersIn } from '../subscribers/inte
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Ends the service for good, after the time that subscribers need to move to another one. */
+/** Ends the service permanently, after a notice period in which subscribers can move to another one. */
 export const terminateService = orderKind(
   orderFormat('terminateService', { scope: serviceScope, from: instant, reason }),
   {

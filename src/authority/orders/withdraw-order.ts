@@ -1,7 +1,7 @@
 import { bytes, orderFormat, reason } from '../../verify/order-fields.js';
 import { orderKind } from './kind.js';
 
-/** Takes back an order of one's own that still waits. */
+/** Withdraws one of the signer's own waiting orders. */
 export const withdrawOrder = orderKind(
   orderFormat('withdrawOrder', { waiting: bytes({ length: 32 }), reason }),
   {

@@ -11,18 +11,18 @@ import type { State } from '../state.js';
 
 /** A recovery under state machine version 7 or later. */
 export interface Recovery {
-  /** Of its record. */
+  /** The leaf of the order's record. */
   readonly leaf: LeafIndex;
   /** Cluster time of the last entry that survived. Whatever was recorded from then until `at` is lost. */
   readonly lostFrom: TaiNs;
   readonly at: TaiNs;
   /** No later audit of any device has a lower number. */
   readonly firstAudit: number;
-  /** The number that a notice at `leaf` would have; later ones count on from it with their leaves. */
+  /** The number that a notice at `leaf` would have. A later notice adds its distance from `leaf`. */
   readonly firstNotice: number;
-  /** Its number in the register; null if the register was full. */
+  /** The number of the recovery's incident in the register; null if the register was full. */
   readonly incident: number | null;
-  /** People have confirmed the staff, with the first release of a hold. Until then new devices are held as well. */
+  /** Whether the staff list has been confirmed, which the first release of a hold does. Until then new devices are held as well. */
   readonly isConfirmed: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface RecoveryView {
   readonly isEnforcedByApply: boolean;
 }
 
-/** Oldest first. */
+/** Splits a grid into slices of one call each, oldest first. */
 export function recoveriesIn({ members, recoveries }: State): readonly RecoveryView[] {
   const firstEnforced = recoveries[0]?.leaf ?? Infinity;
   const earlier = members.changes.filter(
@@ -69,7 +69,7 @@ export const unenforcedRecovery = ({ members, recoveries }: State): LeafIndex | 
     ? null
     : (members.changes.findLast(({ allowed }) => allowed !== null)?.inForce ?? null);
 
-/** Absent while there is none, as in the snapshots of earlier versions. */
+/** Undefined while there has been no recovery, as in the snapshots of earlier versions. */
 export const recoveriesBody = (recoveries: readonly Recovery[]): readonly CborObject[] | undefined =>
   recoveries.length === 0 ? undefined : recoveries.map((recovery) => ({ ...recovery }));
 

@@ -1,9 +1,9 @@
 /**
- * The hold on all devices after a recovery, from state machine version 7 on. Stops and compromises after the last surviving record are
- * lost and cannot be known, so no device works again until people have signed for it (../orders/release-held.ts).
+ * The hold on all devices after a recovery, from state machine version 7 on. Stops and compromises after the last surviving record are lost
+ * and cannot be known, so no device works again until an order releases it (../orders/release-held.ts).
  *
- * Invariant: a held device is stopped. If people had not stopped it, the recovery records a stop of its own, so that verdicts, reports
- * and verifiers of every release see the hold as they see any other stop.
+ * Invariant: a held device is stopped. If no order had stopped it, the recovery records a stop of its own, so that verdicts, reports and
+ * verifiers of every release treat the hold like any other stop.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -16,7 +16,7 @@ import type { Turn } from '../apply-context.js';
 import type { Recovery } from './history.js';
 import type { DelayFields } from '../records/declaration.js';
 
-/** The reason of the stop that stands for a hold. It is on record, so it is never reworded. */
+/** The reason in the stop record of a hold. It is recorded, so it must never be reworded. */
 export const HOLD_REASON = 'held after a recovery';
 
 /** Whether people ordered this stop for this device, so that only `releaseClient` ends it. */
@@ -27,16 +27,16 @@ export function holdAll(turn: Turn, { leaf: recovery, at }: Pick<Recovery, 'leaf
   const { state } = turn;
   // A state that was restored from a snapshot has the devices in another order.
   const entries = [...state.devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
-  // The time of this entry is that of the last surviving one. The devices were not stopped then.
+  // This entry has the time of the last surviving one, so the stops are marked with the real time of the recovery.
   const delay = { delayed: true, happened: { earliest: at, latest: at } };
   for (const entry of entries) hold(turn, entry, recovery, delay);
   voidForStop(turn, new Set(state.devices.keys()));
 }
 
 /**
- * A device that is registered before people have confirmed a recovery begins held: it may have been registered and stopped in the lost
- * records, and a registration takes only the signatures of a routine order.
- * @returns whether it is held
+ * Holds a device that is registered before the recovery is confirmed. The lost records may have registered and stopped it, and a
+ * registration needs only the signatures of a routine order.
+ * @returns whether the device is held
  */
 export function holdIfUnconfirmed(turn: Turn, entry: DeviceState): boolean {
   const recovery = turn.state.recoveries.at(-1);

@@ -13,27 +13,27 @@ const AUDITS_PER_SECOND = 10n;
 /** Covers clocks that differ by up to a day, at that rate. */
 const AUDIT_MARGIN = 1_000_000n;
 /**
- * SDKs name their files by ten digits. From this age on, about 28 years, the first number grows by one a second, which lasts for as long
- * again.
+ * SDKs use ten digits for the number in file names. From this cluster age on (about 28 years), the first number therefore grows by only one
+ * per second, which lasts as long again.
  */
 const SLOWER_FROM_S = 900_000_000n;
 const HIGHEST_FIRST_AUDIT = 9_900_000_000n;
 
-/** More than a log can append. A century of it is still a safe integer. */
+/** More than a log can append. At this rate the numbers are still safe integers after a century. */
 const NOTICES_PER_SECOND = 1_000_000n;
 const HIGHEST_FIRST_NOTICE = 2n ** 52n;
 
 const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 const notNegative = (age: bigint): bigint => (age < 0n ? 0n : age);
 
-/** @param age of the cluster at the recovery. Unit: ns */
+/** @param age the age of the cluster at the recovery, in ns */
 export function firstAuditAt(age: bigint): number {
   const fast = (notNegative(age) * AUDITS_PER_SECOND) / NS_PER_S;
   const slow = (AUDITS_PER_SECOND - 1n) * SLOWER_FROM_S + notNegative(age) / NS_PER_S;
   return Number(min(AUDIT_MARGIN + min(fast, slow), HIGHEST_FIRST_AUDIT));
 }
 
-/** @param age of the cluster at the recovery. Unit: ns */
+/** @param age the age of the cluster at the recovery, in ns */
 export const firstNoticeAt = (age: bigint): number =>
   Number(min((notNegative(age) * NOTICES_PER_SECOND) / NS_PER_S, HIGHEST_FIRST_NOTICE));
 

@@ -1,7 +1,7 @@
 /**
- * What goes wrong for a while: a device that fails its audits, a clock of the TAA outside its accuracy. Subscribers hear at once that it
- * begins and that it has ended, and once a day how a device goes on. Who hovers around a limit would fill their letter-box: after a few
- * ends in one day, the next ones are told only when they have lasted.
+ * Alerts about lasting problems: a device that fails its audits, or a TAA clock outside its stated accuracy. Subscribers are notified at
+ * once when an alert begins and ends, and daily while a device keeps failing. To keep a flapping alert from flooding them, only the first
+ * few ends in a day are notified at once; later ones only after the recovery has lasted.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -14,29 +14,29 @@ import { tell } from './outbox.js';
 import { openIncident } from '../entries/register.js';
 import type { Turn } from '../apply-context.js';
 
-/** A clock that finds back within this was disturbed, and not wrong. */
+/** A disrupted clock that recovers within this time causes no notice. */
 const BRIEF = 300n * NS_PER_S;
-/** Ends that are told at once within one day. */
+/** How many ends of an alert are notified at once within one day. */
 const PROMPT_ENDS = 3;
 
 export interface Trouble {
   readonly of: 'device' | 'clock';
-  /** Of the device or the node. */
+  /** The id of the device or the node. */
   readonly id: string;
   readonly since: TaiNs;
-  /** The record that began it. */
+  /** The record that raised the alert. */
   readonly leaf: LeafIndex;
   /** Failed audits since then; 0 for a clock. */
   readonly failures: number;
-  /** `failures` when the subscriber was last told of it; null: not told yet. */
+  /** The value of `failures` at the last notice; null before the first notice. */
   readonly told: number | null;
   /** When the next summary is due. */
   readonly next: TaiNs;
-  /** Since when all is well, if it is. */
+  /** When the problem stopped; null while it lasts. */
   readonly well: TaiNs | null;
-  /** Whether that was told. */
+  /** Whether the end has been notified. */
   readonly isOver: boolean;
-  /** How often it ended, while a day never passed between. */
+  /** How often the alert has ended. The count restarts after a day without the problem. */
   readonly ends: number;
 }
 
@@ -112,11 +112,11 @@ function becameWell(turn: Turn, key: string, leaf: LeafIndex): void {
   else put(turn, well);
 }
 
-/** Once per minute of cluster time. */
+/** Sends the notices that are due and drops old alerts. Runs once per minute of cluster time. */
 export function lookAfterTroubles(turn: Turn): void {
   const { troubles } = turn.state.outbox;
   if (troubles.size === 0) return;
-  // A restored state has them in another order.
+  // Sorted, because a state restored from a snapshot iterates in a different order.
   for (const [key, trouble] of [...troubles].sort(([a], [b]) => compareKeys(a, b))) {
     const { well, isOver, told, since, next, leaf } = trouble;
     const isGone = trouble.of === 'clock' && memberInForce(turn.state, trouble.id) === undefined;
@@ -145,7 +145,7 @@ function tellBegin(turn: Turn, trouble: Trouble): void {
   }
 }
 
-/** Only if audits failed since the last time: who switched the device off knows it. */
+/** Sends the daily summary, but only if audits have failed since the last one: a subscriber who switched the device off needs none. */
 function tellCourse(turn: Turn, trouble: Trouble): void {
   const { id, since, leaf, failures, told } = trouble;
   put(turn, { ...trouble, told: failures, next: taiNs(trouble.next + DAY) });

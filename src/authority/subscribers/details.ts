@@ -12,7 +12,7 @@ const LIMITS = { maxBytes: 16_384, maxDepth: 3 };
 
 export const languages = ['ja', 'en'] as const;
 
-/** How somebody is told: by e-mail, or by a signed request to a server of the subscriber. */
+/** The delivery channels: e-mail, or a signed request to a server of the subscriber. */
 export const contactWays = ['email', 'webhook'] as const;
 
 export interface Contact {
@@ -27,15 +27,18 @@ export interface SubscriberDetails {
 }
 
 /**
- * What an address may look like. Every node judges it when it applies the order, with whatever program it runs: so these are plain
- * ASCII patterns, and names of other scripts are given as DNS has them. Nothing in them can end a header or a line.
+ * The permitted forms of addresses. Every node must reach the same result whichever program it runs, so these are plain ASCII patterns, and
+ * internationalised names must be in their DNS form. No permitted character can end a header or a line.
  */
 const EMAIL = /^[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]{1,64}@[A-Za-z0-9](?:[A-Za-z0-9.-]{0,189}[A-Za-z0-9])?$/;
 const HOST = '(?:[A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])';
 const URL_OF_HTTPS = new RegExp(`^https://${HOST}(?::\\d{1,5})?(?:/[!-~]{0,1024})?$`);
 const URL_OF_LABORATORY = new RegExp(`^https?://${HOST}(?::\\d{1,5})?(?:/[!-~]{0,1024})?$`);
 
-/** Why nobody can be told there, or null. @param lab laboratories may do without TLS */
+/**
+ * Why the contact's address is unusable, or null.
+ * @param lab laboratories may use webhooks without TLS
+ */
 export function contactFault({ way, address }: Contact, lab: boolean): string | null {
   if (way === 'email')
     return EMAIL.test(address) ? null : 'is no plain e-mail address such as ops@example.jp';
@@ -46,7 +49,7 @@ export function contactFault({ way, address }: Contact, lab: boolean): string | 
 export const encodeDetails = ({ name, language, contacts }: SubscriberDetails): Uint8Array =>
   encode({ v: 1, name, language, contacts: contacts.map((contact): CborObject => ({ ...contact })) });
 
-/** Null for anything else. */
+/** Returns null if the bytes cannot be decoded. */
 export function decodeDetails(body: Uint8Array): SubscriberDetails | null {
   const read = parse(() => decodeMap(body, 'subscriber', readDetails, LIMITS));
   return read.ok ? read.value : null;

@@ -1,6 +1,6 @@
 /**
- * What subscribers hear of the register: each version of the TAA policy, and beginning, expected recovery and end of the incidents that
- * concern them. One that began by itself is told by whatever caused it; its recovery and end are told here.
+ * Notices about the register: each version of the TAA policy, and the beginning, expected recovery and end of incidents. The beginning of
+ * an automatically opened incident is announced by the notice about its cause; its recovery and end are announced here.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -35,7 +35,9 @@ function without({ devices, outbox }: State, these: Audience, those: Audience): 
   return named.filter((subscriber) => !left.has(subscriber));
 }
 
-/** Who has heard that an incident began must hear of its end. Why these subscribers cannot take the place of its own, or null. */
+/**
+ * Refuses a change that removes subscribers from an incident, because those who were notified of its beginning must be notified of its end.
+ */
 export function faultOfNarrowing(entry: Entry, subscribers = entry.subscribers): CommandRefusal | null {
   const [told, now] = [concerned(entry), concerned({ kind: entry.kind, subscribers })];
   const dropped =
@@ -52,13 +54,13 @@ const instantOrNone = (value: bigint | null) => (value === null ? undefined : ta
 
 const sinceOf = ({ since }: Entry, turn: Turn) => taiNs(since ?? turn.time);
 
-/** @param before null: it is new */
+/** @param before null for a new entry */
 export function tellOfEntry(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
   if (now.kind === 'taa-policy') tellOfPractice(turn, before, now, leaf);
   else tellOfIncident(turn, before, now, leaf);
 }
 
-/** Its first document is the newest version; `since` is when that comes into force. */
+/** The entry's first document is the newest version; `since` is when that version comes into force. */
 function tellOfPractice(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
   const [was, is] = [before?.documents[0], now.documents[0]];
   if (is === undefined || (was !== undefined && equalBytes(was, is))) return;

@@ -13,18 +13,18 @@ export interface ServiceScope {
 }
 
 export interface Interruption {
-  /** Of the order: its number for people. */
+  /** The leaf of the order, which is also the number by which people name the interruption. */
   readonly leaf: LeafIndex;
   readonly scope: ServiceScope;
   readonly from: TaiNs;
-  /** When it ends by itself; null: when somebody orders it. */
+  /** When the interruption ends automatically; null if only an order ends it. */
   readonly until: TaiNs | null;
-  /** The service ends for good. */
+  /** Whether the service ends permanently. */
   readonly isFinal: boolean;
   readonly reason: string;
   readonly hasBegun: boolean;
 }
 
-/** The interruption in force at a site, whose nodes measure nobody then; undefined if there is none. */
+/** The interruption in force at a site, during which its nodes do not measure; undefined if there is none. */
 export const interruptionAt = ({ interruptions }: State, site: string): Interruption | undefined =>
   interruptions.find(({ scope, hasBegun }) => hasBegun && scope.of === 'site' && scope.name === site);

@@ -1,7 +1,7 @@
 /**
- * Interruptions of the service: for everybody, at a site, for a subscriber or for a device. They are ordered, announced before they
- * begin unless it is an emergency, and begin and end by the time of the log. Whoever is concerned is stopped as by a stop order, so that
- * the evidence about its time-stamps says so (src/verify/moment/restriction.ts).
+ * Interruptions of the service for everybody, a site, a subscriber or a device. They are ordered, announced in advance unless they are
+ * emergencies, and begin and end by cluster time. Affected devices are stopped as by a stop order, so that the evidence about their
+ * time-stamps shows it (src/verify/moment/restriction.ts).
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -17,9 +17,9 @@ import { MAX_DEVICES, type DeviceState, type State } from '../state.js';
 import type { Turn } from '../apply-context.js';
 import type { ServiceScope, Interruption } from './interruption-state.js';
 
-/** Of the same scope. More than one only follow each other. */
+/** The most interruptions with the same scope. Several are only useful one after another. */
 const MAX_OF_SCOPE = 4;
-/** Follows from the other limits: nobody can use up what others need. */
+/** Derived from the other limits, so that no scope can use up the capacity of another. */
 export const MAX_INTERRUPTIONS = MAX_OF_SCOPE * (2 * MAX_DEVICES + 256);
 
 const concerns = ({ of, name }: ServiceScope, { id, subscriber }: Device): boolean =>
@@ -28,7 +28,7 @@ const concerns = ({ of, name }: ServiceScope, { id, subscriber }: Device): boole
 const interruptionOf = ({ interruptions }: State, device: Device): Interruption | undefined =>
   interruptions.find(({ scope, hasBegun }) => hasBegun && concerns(scope, device));
 
-/** Whose devices it concerns: subscribers, or everybody. */
+/** The subscribers whose devices are in the scope. */
 export function subscribersIn({ devices }: State, { of, name }: ServiceScope): readonly string[] | 'all' {
   if (of === 'subscriber') return [name];
   if (of !== 'device') return 'all';
@@ -36,15 +36,15 @@ export function subscribersIn({ devices }: State, { of, name }: ServiceScope): r
   return owner === undefined ? [] : [owner];
 }
 
-/** As notices say it: what is absent is not narrowed. */
+/** The scope as the facts of a notice; an absent field means all sites or all devices. */
 export const narrowed = ({ of, name }: ServiceScope): { readonly site?: string; readonly device?: string } =>
   of === 'site' || of === 'device' ? { [of]: name } : {};
 
-/** Why nothing of this can be interrupted, or null. */
+/** The reason why this scope cannot be interrupted, or null. */
 export function faultOfScope(state: State, { of, name }: ServiceScope): CommandRefusal | null {
   const unknown = (detail: string): CommandRefusal => refuse('SCOPE_NOT_ALLOWED', detail);
   const same = state.interruptions.filter(({ scope }) => scope.of === of && scope.name === name);
-  // Those of devices that were deregistered stay until they are ended.
+  // The total can still be reached, because interruptions of deregistered devices stay until they are ended.
   const isFull = state.interruptions.length >= MAX_INTERRUPTIONS;
   if (isFull || same.length >= MAX_OF_SCOPE) return refuse('TOO_MANY_INTERRUPTIONS');
   switch (of) {
@@ -61,7 +61,7 @@ export function faultOfScope(state: State, { of, name }: ServiceScope): CommandR
   }
 }
 
-/** The others take over at a site that is interrupted. */
+/** A site can be interrupted only if another site can take over. */
 function faultOfSite(state: State, name: string): CommandRefusal | null {
   const measuring = viewOf(state.members).current.members.filter(({ kind }) => kind === 'full');
   const isServed = ({ site }: Member): boolean =>
@@ -73,7 +73,7 @@ function faultOfSite(state: State, name: string): CommandRefusal | null {
     : refuse('SCOPE_NOT_ALLOWED', 'no other site would measure: suspend the service for all');
 }
 
-/** Puts one on the list. It begins when it is due. */
+/** Adds an interruption to the list. It begins when it is due. */
 export function plan(state: State, ordered: Omit<Interruption, 'hasBegun'>): Interruption {
   const planned = { ...ordered, hasBegun: false };
   state.interruptions = [...state.interruptions, planned];
@@ -84,7 +84,7 @@ export function withdraw(state: State, interruption: Interruption): void {
   state.interruptions = state.interruptions.filter((each) => each !== interruption);
 }
 
-/** When the next one begins or ends; null if none will by itself. */
+/** When the next interruption begins or ends; null if none is scheduled. */
 export function nextInterruption({ interruptions }: State): TaiNs | null {
   let next: TaiNs | null = null;
   for (const { hasBegun, from, until } of interruptions) {
@@ -94,7 +94,7 @@ export function nextInterruption({ interruptions }: State): TaiNs | null {
   return next;
 }
 
-/** Begins and ends what is due. Runs before the command of an entry. */
+/** Begins and ends the interruptions that are due. Runs before the command of an entry. */
 export function followInterruptions(turn: Turn): void {
   const { state, time } = turn;
   const next = nextInterruption(state);
@@ -111,7 +111,7 @@ export function followInterruptions(turn: Turn): void {
   }
 }
 
-/** Puts one in force: those concerned are stopped, and what was measured and is not certified is void. */
+/** Puts an interruption in force: stops the affected devices and voids their uncertified audits. */
 export function begin(turn: Turn, planned: Interruption): void {
   const { state } = turn;
   const interruption = { ...planned, hasBegun: true };
@@ -127,7 +127,10 @@ export function begin(turn: Turn, planned: Interruption): void {
   if (interruption.scope.of === 'site') turn.events.push({ kind: 'membershipChanged' });
 }
 
-/** Ends one. A device that another one concerns as well stays stopped. @returns the record */
+/**
+ * Ends an interruption. A device that another interruption also affects stays stopped.
+ * @returns the leaf of the record
+ */
 export function end(turn: Turn, interruption: Interruption): LeafIndex {
   const { state } = turn;
   withdraw(state, interruption);
@@ -143,7 +146,7 @@ export function end(turn: Turn, interruption: Interruption): LeafIndex {
   return leaf;
 }
 
-/** A restored state has them in another order. */
+/** Sorted, because a state restored from a snapshot iterates in a different order. */
 const inOrder = ({ devices }: State): readonly DeviceState[] =>
   [...devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
 

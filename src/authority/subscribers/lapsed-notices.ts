@@ -1,4 +1,4 @@
-/** Notices that are not owed any more and have not reached a contact: that is an outcome too, and no node has to say it. */
+/** Records the notices that expired before they reached a contact. Apply records this outcome itself, without a node command. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import { compareKeys } from '../../base/cbor.js';
@@ -6,7 +6,10 @@ import type { Notice } from './outbox.js';
 import { MAX_NOTICES_SENT } from '../commands/node-commands.js';
 import type { Turn } from '../apply-context.js';
 
-/** Of each contact the newest one, which stands for those before it. @param ended in the order of their leaves */
+/**
+ * Records only the newest expired notice of each contact, which covers the earlier ones.
+ * @param ended the expired notices, in the order of their leaves
+ */
 export function recordLapsed(turn: Turn, ended: readonly Notice[]): void {
   if (ended.length === 0) return;
   const { subscribers } = turn.state.outbox;
@@ -15,7 +18,7 @@ export function recordLapsed(turn: Turn, ended: readonly Notice[]): void {
   if (toAll !== undefined) for (const name of subscribers.keys()) newest.set(name, toAll);
   for (const { leaf, subscribers: named } of ended)
     for (const name of named ?? []) newest.set(name, Math.max(leaf, toAll ?? 0));
-  // A restored state has them in another order.
+  // Sorted, because a state restored from a snapshot iterates in a different order.
   const results = [...newest]
     .sort(([a], [b]) => compareKeys(a, b))
     .flatMap(([subscriber, notice]) => {

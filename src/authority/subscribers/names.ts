@@ -1,6 +1,6 @@
 /**
- * Which detached bodies hold the name and contacts of which subscriber, so that an order can erase those of earlier times. No other body
- * can be erased: the others are evidence.
+ * Tracks which detached bodies hold a subscriber's personal data (name and contacts), so that an order can erase former versions. No other
+ * body can be erased, because the others are evidence.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -9,9 +9,9 @@ import type { CborObject } from '../../base/cbor.js';
 import { asBytes, type CborReader } from '../../base/cbor-reader.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 
-/** Four for each subscriber that there can be. */
+/** Four bodies for each possible subscriber. */
 export const MAX_NAMES = 16_384;
-/** Erased ones by which a node that was away recognises what it has to erase. The oldest are forgotten first. */
+/** How many erased bodies are remembered, so that a node that was offline learns what to erase. The oldest are dropped first. */
 const MAX_ERASED = 4_096;
 
 export interface KeptNames {
@@ -30,7 +30,7 @@ export interface NamesState {
   /** By hash, hexadecimal, oldest first. */
   readonly kept: Map<string, KeptNames>;
   readonly erased: Map<string, Uint8Array>;
-  /** The newest one. */
+  /** The most recent erasure. */
   erasure: Erasure | null;
 }
 
@@ -44,7 +44,7 @@ export const noRoomForNames = ({ kept }: NamesState, hash: Uint8Array): CommandR
         'too many earlier contacts are kept; taactl subscriber erase makes room',
       );
 
-/** Call it where the body is kept, after `noRoomForNames`. */
+/** Call this wherever the body is stored, after `checkPersonalDataLimit`. */
 export function keepNames({ kept, erased }: NamesState, names: KeptNames): void {
   erased.delete(hexOf(names.hash));
   kept.set(hexOf(names.hash), names);
@@ -60,9 +60,9 @@ export function eraseNames(names: NamesState, hashes: readonly Uint8Array[], era
   names.erasure = erasure;
 }
 
-// ---- in an image of the state --------------------------------------------------------------------------------------
+// ---- in a snapshot of the state ------------------------------------------------------------------------------------
 
-/** Absent while there were none. */
+/** Undefined while no personal data has ever been stored. */
 export const namesBody = ({ kept, erased, erasure }: NamesState): CborObject | undefined =>
   kept.size === 0 && erasure === null
     ? undefined

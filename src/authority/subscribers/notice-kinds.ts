@@ -1,12 +1,12 @@
 /**
- * What subscribers are told. A notice says in plain values what happened; the sentences are made when it is sent, in the language of
- * whoever gets it (src/notices). All values stand in the log, so that none of them names a person or a client.
+ * The kinds of notices and their facts. A notice states in plain values what happened; its text is rendered when it is sent, in the
+ * recipient's language (src/notices). All values are stored in the log, so none of them may name a person or a client.
  */
 
 import type { TaiNs } from '../../time/types.js';
 import type { AuditPolicy } from '../model.js';
 
-/** What a suspension, an interruption or an end is about: all that is absent is not narrowed. */
+/** The scope of a suspension, an interruption or a termination. An absent field means all sites or all devices. */
 export interface NoticeScope {
   readonly site?: string | undefined;
   readonly device?: string | undefined;
@@ -22,9 +22,9 @@ interface DoubtFacts {
   readonly until?: TaiNs | undefined;
 }
 
-/** Each kind, with what it says beyond the record that it is about. */
+/** The facts that each kind of notice adds to the record that it is about. */
 export interface NoticeFacts {
-  /** Terms of audits changed: for one device, or for all that have no exceptions of their own. Only what changed. */
+  /** The audit policy changed for one device, or for all without overrides. Only the changed values are listed. */
   readonly termsChanged: {
     readonly device?: string | undefined;
     readonly was: Partial<AuditPolicy>;
@@ -32,9 +32,9 @@ export interface NoticeFacts {
   };
   readonly deviceStopped: { readonly device: string };
   readonly deviceReleased: { readonly device: string };
-  /** Its first failed audit. */
+  /** Sent at the device's first failed audit. */
   readonly deviceFailing: { readonly device: string; readonly since: TaiNs };
-  /** Once a day while it goes on: how many audits failed since it began. */
+  /** Sent daily while the device keeps failing, with the number of failed audits so far. */
   readonly deviceStillFailing: {
     readonly device: string;
     readonly since: TaiNs;
@@ -62,7 +62,7 @@ export interface NoticeFacts {
   readonly disclosureChanged: { readonly from: TaiNs };
   readonly serviceSuspended: NoticeScope & {
     readonly from: TaiNs;
-    /** When it is expected to go on. */
+    /** When the service is expected to resume. */
     readonly until?: TaiNs | undefined;
     readonly emergency: boolean;
   };
@@ -73,7 +73,7 @@ export interface NoticeFacts {
     readonly since: TaiNs;
     readonly expected?: TaiNs | undefined;
   };
-  /** Another time of recovery is expected. */
+  /** The expected time of recovery has changed. */
   readonly incidentChanged: { readonly incident: string; readonly expected?: TaiNs | undefined };
   readonly incidentClosed: { readonly incident: string; readonly since: TaiNs; readonly until: TaiNs };
   /** The report of a month, YYYY-MM, and its number. `correction` counts those that replace an earlier one, from 1. */
@@ -118,7 +118,7 @@ const sinceVersion7 = [
   'holdReleased',
 ] as const;
 
-/** Orders name them, so that a later version of the state machine adds at most to the end. */
+/** Orders name these kinds, so a later state machine version may only append to the list. */
 export const noticeKinds = [
   'termsChanged',
   'deviceStopped',

@@ -1,4 +1,4 @@
-/** The outbox in an image of the state. */
+/** Encodes and decodes the outbox in a snapshot. */
 
 import { taiNs } from '../../time/types.js';
 import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
@@ -8,7 +8,7 @@ import { emptyOutbox, owe, type Notice, type Outbox } from './outbox.js';
 import type { SubscriberState } from './subscribers.js';
 import type { Trouble } from './alerts.js';
 
-/** Thousands of notices may wait while a subscriber cannot be reached, and images are frequent. Notices never change. */
+/** Encodings are cached: notices never change, snapshots are frequent, and thousands may wait for an unreachable subscriber. */
 const encoded = new WeakMap<Notice, EncodedCbor>();
 
 function noticeBody(notice: Notice): EncodedCbor {
@@ -20,7 +20,7 @@ function noticeBody(notice: Notice): EncodedCbor {
   return body;
 }
 
-/** Absent while it is empty. */
+/** The snapshot omits this part while it is empty. */
 export function outboxBody({ notices, subscribers, texts, troubles }: Outbox): CborObject | undefined {
   if (notices.length + subscribers.size + texts.size + troubles.size === 0) return undefined;
   return {

@@ -1,6 +1,6 @@
 /**
- * What subscribers must be told. Apply decides it, so that nobody has to think of it, and nobody can keep it back. Each notice is a
- * record; its leaf is its number. The state keeps to whom it is still owed, and for how long.
+ * The outbox of notices to subscribers. Apply creates the notices, so that nobody can forget or suppress one. Each notice is a record, and
+ * its leaf is its number. The state keeps who has still to receive it, and until when.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -13,16 +13,16 @@ import type { Turn } from '../apply-context.js';
 import type { Language } from '../../base/language.js';
 import type { RecordFields } from '../records.js';
 
-/** How long a notice is owed to whom it does not reach. */
+/** How long an undelivered notice stays queued. */
 export const OWED_FOR = 30n * 86_400n * NS_PER_S;
-/** Notices that are owed at once, and subscribers whom they name. The oldest end first; all of them stay in the log. */
+/** The limits on queued notices and on the subscribers that they name. The oldest notices are dropped first; all stay in the log. */
 export const MAX_NOTICES = 16_384;
 export const MAX_ADDRESSED = 65_536;
-/** Subscribers whom one record names; a leaf holds no more of the longest ids, which have 192 bytes. */
+/** The most subscribers that one record names. A leaf cannot hold more of the longest ids, which have 192 bytes. */
 const MAX_NAMED = 256;
 
 export interface Notice {
-  /** Of its record. */
+  /** The leaf of the order's record. */
   readonly leaf: LeafIndex;
   /** Null: every subscriber. */
   readonly subscribers: readonly string[] | null;
@@ -35,15 +35,15 @@ export const noticeTime = ({ until }: Notice): TaiNs => taiNs(until - OWED_FOR);
 export interface Outbox {
   /** In the order of their leaves. */
   readonly notices: Notice[];
-  /** The same by whom they name, or null for everybody: thousands that wait for one must not be searched for each of the others. */
+  /** An index of `notices` by subscriber (null: everybody), so that one subscriber's backlog does not slow the lookups for others. */
   readonly byAddressee: Map<string | null, Notice[]>;
-  /** Subscribers whom the notices name. */
+  /** The total number of addressees of the queued notices. */
   addressed: number;
-  /** Those who have contacts, or have acknowledged a notice. */
+  /** The subscribers that have contacts or have acknowledged a notice. */
   readonly subscribers: Map<string, SubscriberState>;
   /** By kind and language: SHA-256(salt ‖ text) of the texts that operators have given. */
   readonly texts: Map<string, Uint8Array>;
-  /** What was told to have begun, and has not ended for long. */
+  /** The alerts that are active or ended recently. */
   readonly troubles: Map<string, Trouble>;
 }
 
@@ -60,7 +60,7 @@ export const textKey = (kind: NoticeKind, language: Language): string => `${kind
 
 export interface Telling<K extends NoticeKind> {
   readonly kind: K;
-  /** The record that it is about: why it is told. */
+  /** The leaf of the record that caused the notice. */
   readonly leaf: LeafIndex;
   /** Opaque ids. */
   readonly subscribers: readonly string[] | 'all';
@@ -68,8 +68,8 @@ export interface Telling<K extends NoticeKind> {
 }
 
 /**
- * Tells subscribers something, if the state machine's version knows the kind. Call it after the record that it is about, when nothing can be
- * refused any more. It never fails.
+ * Records and enqueues a notice, if the state machine version knows its kind. Call it after the record that the notice is about, when the
+ * command can no longer be refused. It never fails.
  */
 export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers, facts }: Telling<K>): void {
   const noticeKind: NoticeKind = kind;
@@ -87,7 +87,7 @@ export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers
   }
 }
 
-/** Each name once, sorted, in as many lists as leaves can hold. */
+/** Sorts and deduplicates the names, and splits them into lists that each fit into a leaf. */
 function portions(subscribers: readonly string[]): readonly (readonly string[])[] {
   const names = [...new Set(subscribers)].sort();
   const count = Math.ceil(names.length / MAX_NAMED);
@@ -96,7 +96,7 @@ function portions(subscribers: readonly string[]): readonly (readonly string[])[
 
 const addressees = ({ subscribers }: Notice): number => subscribers?.length ?? 1;
 
-/** @returns the oldest ones, if they had to make room */
+/** @returns the oldest notices, if they had to be dropped to stay within the limits */
 export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
   outbox.notices.push(notice);
   for (const addressee of notice.subscribers ?? [null]) {
@@ -108,7 +108,7 @@ export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
   return dropWhile(outbox, () => outbox.notices.length > MAX_NOTICES || outbox.addressed > MAX_ADDRESSED);
 }
 
-/** Ends the notices whose time has passed. @returns them */
+/** Removes and returns the notices that have expired. */
 export const lapseNotices = (outbox: Outbox, time: TaiNs): readonly Notice[] =>
   dropWhile(outbox, ({ until }) => until <= time);
 
@@ -144,7 +144,7 @@ export function noticesTo(
     .slice(0, most);
 }
 
-/** @param subscriber null: to anybody */
+/** @param subscriber null for the notices to any subscriber */
 export function newestNotices(
   { notices }: Outbox,
   subscriber: string | null,

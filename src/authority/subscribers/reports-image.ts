@@ -1,4 +1,4 @@
-/** The reports in an image of the state. */
+/** Encodes and decodes the recorded reports in a snapshot. */
 
 import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
@@ -8,7 +8,7 @@ import { leafOrNull } from '../image-reading.js';
 import { readMonth } from '../commands/values.js';
 import { reportKey, type LaterFact, type ReportOnRecord, type ReportsState } from './reports.js';
 
-/** There may be two years of them, and they never change. */
+/** Encodings are cached, because the state may hold two years of reports, which never change. */
 const encoded = new WeakMap<ReportOnRecord | LaterFact, EncodedCbor>();
 
 function body(entry: ReportOnRecord | LaterFact): EncodedCbor {

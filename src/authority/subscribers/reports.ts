@@ -1,6 +1,6 @@
 /**
- * The monthly reports on record (src/report). Nodes derive them from the log and say only which bytes they found. Apply gives each
- * report its number, so that no month ever has two reports of one number, whoever makes them and whoever leads.
+ * The recorded monthly reports (src/report). Nodes derive them from the log and submit only their hashes. Apply checks each report's
+ * number, so that a month never has two reports with the same number, whichever node makes them or leads.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -18,37 +18,37 @@ import type { Turn } from '../apply-context.js';
 
 type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
 
-/** So many months back reports are still made and corrected. Older ones stay on record as they are. */
+/** For how many months back reports are still made and corrected. Older reports stay as they are. */
 export const MONTHS_OPEN = 24;
 
-/** Reports leave so many places for documents to people: unlike those, a report without its file can be derived again. */
+/** Document slots that reports leave free for people's documents. Unlike those, a report's file can be derived again. */
 const FOR_PEOPLE = 16_384;
 
 /** The newest report of one subscriber on one month. */
 export interface ReportOnRecord {
   readonly subscriber: string;
   readonly month: Month;
-  /** 1, and one more for each correction. */
+  /** Starts at 1, and increases with each correction. */
   readonly number: number;
   readonly leaf: LeafIndex;
   /** SHA-256 of its bytes. */
   readonly hash: Uint8Array;
-  /** Hash of what it says. */
+  /** The hash of the report's content, regardless of its number. */
   readonly says: Uint8Array;
-  /** It was derived from so many leaves. */
+  /** The number of leaves from which the report was derived. */
   readonly size: number;
   readonly node: string;
   /** Cluster time of the record. */
   readonly recorded: TaiNs;
-  /** The record that a node of another site derived the same bytes; null until then. */
+  /** The leaf that records that a node at another site derived the same bytes; null until then. */
   readonly confirmed: LeafIndex | null;
-  /** When a node said that it derived other bytes; null if none did. */
+  /** When a node reported that it derived different bytes; null if none did. */
   readonly disputed: TaiNs | null;
 }
 
-/** Something on record that a report on this month, made before, does not say. */
+/** A record that affects this month and is missing from any report that was made before it. */
 export interface LaterFact {
-  /** Empty: it concerns everybody. */
+  /** Empty if all subscribers are affected. */
   readonly subscriber: string;
   readonly month: Month;
   readonly leaf: LeafIndex;
@@ -74,7 +74,7 @@ export const reportKey = ({
 /** The month of cluster time. TAI − UTC is not known to apply, and makes no difference that matters here. */
 const monthOfTai = (time: TaiNs): Month => monthAt(time / NS_PER_S);
 
-/** Seconds that TAI is ahead of UTC at most: a month ends so much later in TAI. */
+/** An upper bound of TAI − UTC in seconds: a UTC month ends at most this much later in TAI. */
 const MOST_AHEAD = 60n;
 
 const isOver = (month: Month, time: TaiNs): boolean => time / NS_PER_S > beginningOf(month + 1) + MOST_AHEAD;
@@ -96,7 +96,7 @@ export function applyReport(turn: Turn, command: Of<'report'>): CommandOutcome {
     ...{ subscriber, month: formatMonth(month), number, hash, says, size, document },
     replaces: before?.leaf,
   });
-  // Where nobody else could derive it, this record is all that there will be.
+  // If no other node could confirm the report, its own record counts as the confirmation.
   const confirmed = othersThan(turn, turn.node).length === 0 ? leaf : null;
   const report: ReportOnRecord = {
     ...{ subscriber, month, number, leaf, hash, says, size, node: turn.node, recorded: time },
@@ -111,7 +111,7 @@ export function applyReport(turn: Turn, command: Of<'report'>): CommandOutcome {
   return accept(leaf);
 }
 
-/** A correction says something else. A report that is only disputed is made again, but not by its maker. */
+/** A confirmed report can be replaced only by one with different content. A disputed report is made again, but by another node. */
 const mayFollow = (before: ReportOnRecord, { node }: Turn, says: Uint8Array): boolean =>
   before.confirmed !== null
     ? !equalBytes(before.says, says)
@@ -124,7 +124,7 @@ export function isSubscriber({ devices }: State, subscriber: string): boolean {
 
 // ---- confirmed -----------------------------------------------------------------------------------------------------
 
-/** A node says which bytes it derived itself. Apply compares them. */
+/** Compares the hash that another node derived with the recorded one, and confirms or disputes the report. */
 export function applyReportDerived(turn: Turn, command: Of<'reportDerived'>): CommandOutcome {
   const { made } = turn.state.reports;
   const { subscriber, month, number, hash } = command;
@@ -145,7 +145,7 @@ export function applyReportDerived(turn: Turn, command: Of<'reportDerived'>): Co
   return accept(leaf);
 }
 
-/** Nodes that can confirm what this one derived: at other sites, or other ones if all stand at one site. */
+/** The nodes that can confirm the maker's report: those at other sites, or all other nodes if there is only one site. */
 export function confirmersOf(
   members: readonly { readonly id: string; readonly site: string }[],
   maker: { readonly id: string; readonly site: string },
@@ -167,10 +167,8 @@ function tellOf(turn: Turn, { subscriber, month, number }: ReportOnRecord, leaf:
 // ---- corrected -----------------------------------------------------------------------------------------------------
 
 /**
- * Something was recorded that bears on what happened from then on, or until `to`. Months that are reported already will get a
- * correction, if the report then says something else.
- * @param from, to POSIX seconds
- * @param subscriber empty: everybody
+ * Notes that the record at `leaf` affects the period `from` … `to` (POSIX seconds). Months that are already reported get a correction if
+ * their content changes. An empty `subscriber` means all subscribers.
  */
 export function bearsOnReports(
   { state, time }: Turn,
@@ -197,7 +195,7 @@ export function bearsOnReportsSince(
   subscribers: readonly string[] | 'all',
   since: bigint,
 ): void {
-  // Cluster time is zero until a clock has served. No month is reported by then, and the state cannot name one of 1970.
+  // Cluster time is zero until a clock has synchronised. No month is reported by then, and the state cannot name a month of 1970.
   if (turn.state.version < 7 || turn.time === 0n) return;
   // The last seconds of a month in UTC already belong to the next one in TAI.
   const [from, to] = [since / NS_PER_S - MOST_AHEAD, turn.time / NS_PER_S];

@@ -1,4 +1,4 @@
-/** How far the subscribers have been told: what nodes testify of messages that they sent, and what devices acknowledge. */
+/** Tracks the delivery of notices to each subscriber: the results that nodes report, and the acknowledgements of devices. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
@@ -13,11 +13,11 @@ import type { Turn } from '../apply-context.js';
 type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
 
 export interface SubscriberState {
-  /** SHA-256(salt ‖ body) of name, language and contacts; null: only the SDK reaches them. */
+  /** SHA-256(salt ‖ body) of name, language and contacts; null if the subscriber is reached only through the SDK. */
   readonly details: Uint8Array | null;
-  /** For each contact, in the order of the details: the notices before this leaf are settled. */
+  /** For each contact, in the order of the details: the leaf before which no notice remains to be sent. */
   readonly contacts: readonly LeafIndex[];
-  /** A device of theirs has acknowledged the notices before this leaf. */
+  /** A device of the subscriber has acknowledged the notices before this leaf. */
   readonly acknowledged: LeafIndex;
 }
 
@@ -34,7 +34,7 @@ export const subscriberStateOf = (
 export const subscriberIn = ({ subscribers }: Outbox, name: string): SubscriberState =>
   subscriberStateOf(subscribers, name);
 
-/** The first device of a subscriber is not told what was told before it came. Call it before the device is there. */
+/** Keeps a subscriber's first device from receiving notices that predate it. Call this before the device is added. */
 export function welcome({ state, nextLeaf }: Turn, subscriber: string): void {
   const { subscribers, notices } = state.outbox;
   if (hasDevice(state, subscriber)) return;
@@ -42,7 +42,7 @@ export function welcome({ state, nextLeaf }: Turn, subscriber: string): void {
     subscribers.set(subscriber, { ...subscriberIn(state.outbox, subscriber), acknowledged: nextLeaf });
 }
 
-/** Whoever has neither contacts nor a device leaves the list. Otherwise invented names would fill it for good. */
+/** Removes a subscriber that has neither contacts nor a device. Otherwise invented names would fill the list permanently. */
 export function farewell(state: State, subscriber: string): void {
   const { subscribers } = state.outbox;
   if (subscribers.get(subscriber)?.details === null && !hasDevice(state, subscriber))
@@ -52,16 +52,16 @@ export function farewell(state: State, subscriber: string): void {
 const hasDevice = ({ devices }: State, subscriber: string): boolean =>
   [...devices.values()].some(({ device }) => device.subscriber === subscriber);
 
-/** What a subscriber has still to be told. */
+/** A subscriber's undelivered notices. */
 export interface Mailbox {
   readonly details: Uint8Array | null;
   /** By contact, in the order of the details. */
   readonly contacts: readonly (readonly Notice[])[];
-  /** By the SDK: what no device of theirs has acknowledged. */
+  /** For the SDK: the notices that none of the subscriber's devices has acknowledged. */
   readonly devices: readonly Notice[];
 }
 
-/** Notices of a mailbox that are looked at together. */
+/** The most notices in each list of a mailbox. */
 const A_MAILFUL = 100;
 
 export function mailboxOf(outbox: Outbox, subscriber: string): Mailbox {
@@ -71,8 +71,8 @@ export function mailboxOf(outbox: Outbox, subscriber: string): Mailbox {
 }
 
 /**
- * Each message that arrived, never will, or is held up. Who is told by a server that accepts everything and delivers nothing cannot be known here.
- * What was said before, or of contacts that are others by now, is left out.
+ * Records the delivery results that a node reports, except duplicates and results for contacts that have changed since. A server that
+ * accepts messages and then drops them cannot be detected here.
  */
 export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): CommandOutcome {
   const { outbox } = turn.state;
@@ -94,7 +94,7 @@ export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): Command
   return accept(turn.record('noticesSent', { results: news.map((result) => ({ ...result })) }));
 }
 
-/** Stands for all earlier notices as well: a device gets them in their order. */
+/** An acknowledgement covers all earlier notices as well, because a device receives them in order. */
 export function acknowledgeNotice(turn: Turn, command: Of<'noticeAcknowledged'>): CommandOutcome {
   const { state, genesis, deps } = turn;
   const device = state.devices.get(command.device)?.device;

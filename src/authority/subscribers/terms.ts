@@ -1,4 +1,4 @@
-/** Terms of audits that change: whom they apply to is told which, and from what to what. */
+/** Notifies the affected subscribers when the audit policy changes, with the old and new values. */
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { AuditPolicy, Device } from '../model.js';
@@ -7,7 +7,7 @@ import type { Turn } from '../apply-context.js';
 
 const terms = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'] as const;
 
-/** The cluster's policy changed. A device that has its own value for a term keeps it. */
+/** Notifies of a change of the cluster's policy. Devices that override all the changed values are not affected. */
 export function tellNewPolicy(turn: Turn, leaf: LeafIndex, was: AuditPolicy, now: AuditPolicy): void {
   const changed = terms.filter((term) => was[term] !== now[term]);
   if (changed.length === 0) return;
@@ -22,7 +22,7 @@ export function tellNewPolicy(turn: Turn, leaf: LeafIndex, was: AuditPolicy, now
   });
 }
 
-/** @param was what applied to the device before, its exceptions included */
+/** @param was the policy that applied to the device before, including its overrides */
 export function tellNewTerms(
   turn: Turn,
   leaf: LeafIndex,

@@ -1,7 +1,6 @@
 /**
- * Reads the configuration of the host's chronyd as chronyd itself does: included files at the place where they are named, so
- * that the same directive is the last one. An include that cannot be followed is an error, never skipped: it could set any slew
- * rate.
+ * Reads the configuration of the host's chronyd in the same order as chronyd: included files are read in place, so the same directive wins.
+ * An include that cannot be followed is an error, because it could set any slew rate.
  */
 
 import { readdirSync } from 'node:fs';
@@ -50,7 +49,7 @@ function filesOf(line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>): re
   return /[*?[\\]/.test(name) ? matching(dirname(pattern), name) : [pattern];
 }
 
-/** Sorted by file name. If several folders have a file of the same name, only the one in the first folder counts. */
+/** Lists the `*.conf` files by name. If several folders have a file of the same name, only the first counts. */
 function inFolders(folders: readonly string[]): readonly string[] {
   const found = new Map<string, string>();
   for (const path of folders.flatMap((folder) => matching(folder, '*.conf')))
@@ -59,8 +58,8 @@ function inFolders(folders: readonly string[]): readonly string[] {
 }
 
 function matching(folder: string, pattern: string): readonly string[] {
-  // Not supported, because nobody writes them: bracket patterns, and wildcards in folders. Relative paths depend on where
-  // chronyd was started.
+  // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
+  // depend on where chronyd was started.
   if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern))
     throw new Error(`which files are meant by ${join(folder, pattern)} cannot be told`);
   const literal = pattern.replace(/[.+^${}()|]/g, '\\$&');

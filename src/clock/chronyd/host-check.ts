@@ -20,7 +20,7 @@ export interface HostClockOptions {
   /** Command interface of chronyd, usually 127.0.0.1 and 323. */
   readonly address: string;
   readonly port: number;
-  /** Its configuration file. */
+  /** Path of chronyd's configuration file. */
   readonly configuration: string;
   /** Assumed bound of the oscillator's rate error, which must cover the slew. */
   readonly rhoFloorPpb: number;
@@ -31,7 +31,7 @@ export type HostClockCode =
   | 'hostClockUnsynchronised'
   | 'hostSlewUnbounded'
   | 'hostLeapSmeared'
-  /** Found by comparison with the TAA clock. */
+  /** This fault is found by comparison with the TAA clock, not by this file. */
   | 'hostClockWrong';
 
 export interface HostClockFinding {
@@ -44,7 +44,7 @@ const WINDOW_MS = 1000;
 /** While a node starts, its main thread may be too busy to read an answer in time. */
 const ATTEMPTS = 3;
 
-/** Whom to bring back. */
+/** Names the source that chronyd last followed, for the remedy in a message. */
 const followed = ({ tracking, selected }: HostView): string =>
   selected?.refid ?? selected?.address ?? tracking.address ?? 'its source';
 
@@ -101,7 +101,7 @@ function configurationFindings({
   }
 }
 
-/** How long it takes to slew by one second. */
+/** Formats the time needed to slew the clock by one second. */
 function lengthOfSecond(ppm: number): string {
   const seconds = 1e6 / ppm;
   if (seconds > 1e7) return 'months';

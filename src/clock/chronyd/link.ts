@@ -1,4 +1,4 @@
-/** The link to the host's chronyd, whose tracking reports become samples (core/host-report.ts). */
+/** The link to the host's chronyd, whose tracking reports become samples (../core/host-clock/host-report.ts). */
 
 import type { ClockProfile } from '../core/profile.js';
 import { wallMinusMonoSharply } from '../monotonic.js';
@@ -38,7 +38,7 @@ export class ChronydLink implements SourceLink {
     query.view.then(
       (view) => {
         if (this.#closed) return;
-        // Any instant will do: slewing moves both clocks alike, so the difference changes only when the wall clock is stepped.
+        // The offset can be read at any instant: slewing moves both clocks alike, so it changes only when the wall clock is stepped.
         const report = { ...view, wallMinusMono: wallMinusMonoSharply() };
         this.#host.handle({ kind: 'hostReport', source: this.#source, address, report });
       },

@@ -13,16 +13,16 @@ import {
 import { readMono } from '../monotonic.js';
 import type { MonoNs } from '../../time/types.js';
 
-/** At most this many sources are looked at. */
+/** Maximum number of sources that are queried. */
 const MAX_SOURCES = 64;
 
 export interface ChronydView {
   readonly tracking: ChronydTracking;
-  /** The source that it has selected, null if there is none. */
+  /** The source that chronyd has selected; null if it has none. */
   readonly selected: ChronydSource | null;
-  /** Sources that it combines with the selected one. */
+  /** Sources that chronyd combines with the selected one. */
   readonly combined: readonly ChronydSource[];
-  /** Around the request for `tracking`. */
+  /** Monotonic instants just before and after the `tracking` request. */
   readonly m1: MonoNs;
   readonly m4: MonoNs;
 }
@@ -118,7 +118,7 @@ async function followedSources(
 }
 
 export interface ChronydQuery {
-  /** Rejects with the reason if chronyd does not answer everything within the window. */
+  /** Rejects if chronyd does not answer every request before the timeout. */
   readonly view: Promise<ChronydView>;
   abandon(): void;
 }

@@ -1,10 +1,9 @@
 /**
- * The promised bound: the intersection of all statements about TAI − mono, each extended to the present.
+ * The guaranteed bound on TAI − mono: the intersection of the intervals of all samples, each extended to the present.
  *
- * Beside the assumptions of the samples themselves there is only one: |true rate − f| ≤ ρ since the last update, with f and ρ
- * in parts per billion. Then lo moves by (f − ρ)·Δ and hi by (f + ρ)·Δ, rounded outward. An empty intersection proves that an
- * assumption is broken: about the server, the path, the oscillator or the host. The bound uses integers only and no statistics,
- * so that the promise rests on nothing else.
+ * Apart from the assumptions of the samples there is only one: |true rate − f| ≤ ρ since the last update, with f and ρ in parts per
+ * billion. Then lo moves by (f − ρ)·Δ and hi by (f + ρ)·Δ, rounded outward. An empty intersection proves that an assumption about the
+ * server, path, oscillator or host is broken. The bound uses only integers and no statistics, so the guarantee depends on nothing else.
  */
 
 import type { MonoNs } from '../../time/types.js';
@@ -18,7 +17,7 @@ const BELOW_ONE = PPB - 1n;
 const MAX_RATE_PPB = BigInt(tuning.maxRatePpb);
 
 export interface Bound {
-  /** Where `lo` and `hi` hold. */
+  /** The instant at which `lo` and `hi` hold. */
   readonly mono: MonoNs;
   /** TAI − mono lies in [lo, hi]. */
   readonly lo: bigint;
@@ -51,14 +50,14 @@ export function boundAt(bound: Bound, mono: MonoNs): { readonly lo: bigint; read
   };
 }
 
-/** The same knowledge, restated at a later instant. */
+/** Extends the bound to a later instant. */
 export function advance(bound: Bound, mono: MonoNs): Bound {
   const { ratePpb, rhoPpb } = bound;
   const { lo, hi } = boundAt(bound, mono);
   return { mono, lo, hi, ratePpb, rhoPpb };
 }
 
-/** The same knowledge, restated at `mono` and extended from there on under new assumptions about the rate. */
+/** Extends the bound to `mono`, and applies new rate assumptions from there on. */
 export function withRate(bound: Bound, mono: MonoNs, ratePpb: bigint, rhoPpb: bigint): Bound {
   const { lo, hi } = boundAt(bound, mono);
   return { mono, lo, hi, ratePpb, rhoPpb };

@@ -1,14 +1,14 @@
 /**
- * How often a source may be asked: a token bucket of requests that is kept over restarts, and the back-off after kiss codes.
+ * Rate limits for polling a source: a token bucket that is kept over restarts, and the back-off after kiss-o'-death codes.
  *
- * Plain data. Time is the host's wall clock, the only one that continues over a restart. Only the polling rate depends on it:
- * if it is set back, nothing is refilled; if it is set forward, at most one full bucket is gained.
+ * Both use the host's wall clock, the only clock that continues over a restart. Only the polling rate depends on it: if it is set back,
+ * nothing is refilled; if it is set forward, at most one full bucket is gained.
  */
 
 import { tuning, type ClockProfile } from './profile.js';
 import { HOUR } from '../../time/types.js';
 
-/** One request, in thousandths. */
+/** The cost of one request, in milli-tokens. */
 const ONE = 1000n;
 
 export interface Budget {
@@ -37,7 +37,7 @@ export function spend(budget: Budget): Budget | null {
   return budget.milliTokens < ONE ? null : { ...budget, milliTokens: budget.milliTokens - ONE };
 }
 
-/** Whether less is left than the share reserved for a start. */
+/** Whether the budget has fallen below the share reserved for a start. */
 export function isLow(budget: Budget, profile: ClockProfile): boolean {
   return budget.milliTokens < BigInt(profile.budgetStartShare) * ONE;
 }
@@ -55,7 +55,7 @@ export function waitFor(budget: Budget, profile: ClockProfile, questions: number
   return (missing * HOUR + perHour - 1n) / perHour;
 }
 
-/** Questions left, for status. */
+/** Number of whole requests left in the budget. */
 export function questionsLeft(budget: Budget): number {
   return Number(budget.milliTokens / ONE);
 }
@@ -64,15 +64,14 @@ export function questionsLeft(budget: Budget): number {
 export interface BackOff {
   /** Factor of the polling interval, a power of two. Each RATE doubles it; it is halved after a long time without one. */
   readonly pollFactor: number;
-  /** Addresses that must not be asked before a wall-clock instant. */
+  /** For each excluded address, the wall-clock instant from which it may be polled again. */
   readonly notBefore: Readonly<Record<string, bigint>>;
 }
 
 export const noBackOff: BackOff = { pollFactor: 1, notBefore: {} };
 
 /**
- * Limits the factor to what this profile allows: a remembered one may belong to another profile. A factor of 2 is always
- * allowed.
+ * Limits the poll factor to what this profile allows, since a stored one may come from another profile. A factor of 2 is always allowed.
  */
 export function withinPace(backOff: BackOff, profile: ClockProfile): BackOff {
   let { pollFactor } = backOff;
@@ -103,7 +102,7 @@ export function afterKiss(
   }
 }
 
-/** An address is not asked for a day. */
+/** Excludes an address from polling for a day. */
 export function leftAlone(backOff: BackOff, address: string, wallNs: bigint): BackOff {
   return { ...backOff, notBefore: { ...backOff.notBefore, [address]: wallNs + tuning.denyBackOffNs } };
 }

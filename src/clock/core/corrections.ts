@@ -13,9 +13,9 @@ const SLICES = 96n;
 const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
 
 export class Corrections {
-  /** Sums by slice of monotonic time. */
+  /** Sum of the corrections in each 15-minute slice of monotonic time. */
   readonly #sums = new Map<bigint, bigint>();
-  /** The last piece of served time of the epoch that has ended. */
+  /** The last overlay of the epoch that has ended; null once time is served again. */
   #left: Overlay | null = null;
 
   /** A piece of served time was replaced by another at `mono`. */
@@ -36,7 +36,7 @@ export class Corrections {
     if (before !== null) this.#add(mono, overlayAt(piece, mono) - overlayAt(before, mono));
   }
 
-  /** Nanoseconds within the last 24 hours (up to a quarter of an hour more). */
+  /** Sum of the corrections in the last 24 hours (up to 15 minutes more), in nanoseconds. */
   total(mono: MonoNs): bigint {
     this.#forget(mono);
     return [...this.#sums.values()].reduce((sum, ns) => sum + ns, 0n);

@@ -1,9 +1,9 @@
 /**
- * The whole clock without its sockets: inputs in, effects out. The worker feeds it real exchanges; the tests and the simulator
- * of whole nodes feed it simulated ones. The same inputs give the same outputs.
+ * The pure core of the clock: it turns inputs into effects, deterministically and without sockets. The worker feeds it real exchanges;
+ * tests and the simulator feed it simulated ones.
  *
- * ./sources/questions.ts decides which source to ask next, ./sources/answers.ts what a response means, ./peers.ts compares the clock with those
- * of the other nodes, and ./timekeeper.ts decides whether time is served. This file joins them, and adds leap seconds and
+ * ./sources/poller.ts decides which source to poll next, ./sources/response-handler.ts evaluates responses, ./peers.ts compares the clock
+ * with those of the other nodes, and ./timekeeper.ts decides whether time is served. This file connects them, and adds leap seconds and
  * operators' releases.
  *
  * Invariant: a restriction is published by the same call that found the reason for it.
@@ -35,19 +35,16 @@ const REMEMBER_EVERY_NS = LEASE_NS / 2n;
 export interface DisciplineStatus {
   readonly sources: readonly SourceStatus[];
   readonly peers: readonly PeerStatus[];
-  /** The next possible leap second, and what is decided about it. */
+  /** The next possible leap second and the decision about it. */
   readonly leap: PossibleLeap;
   /** Fitted rate of TAI against the oscillator and its standard error, ppb; null while none is known. */
   readonly rate: Tracker['rate'];
   /**
-   * Time until time is served if every request is answered, nanoseconds: from the polling intervals and remaining budgets of
-   * the references. 0 while time is served; null if an operator must act or no reference can be asked.
+   * Nanoseconds until the clock serves time if every request is answered, given the references' polling intervals and budgets. 0 while time
+   * is served; null if an operator must act or no reference can be polled.
    */
   readonly toSynchronisationNs: bigint | null;
-  /**
-   * For how long the polling budgets would keep a clock from serving that is restarted now, nanoseconds; null if no reference can
-   * be asked.
-   */
+  /** Nanoseconds by which the polling budgets would delay service after a restart now; null if no reference can be polled. */
   readonly delayOfRestartNs: bigint | null;
   /** Sum of the absolute slews and steps of the served time within the last 24 hours, nanoseconds. */
   readonly correctionsNs: bigint;
@@ -62,7 +59,7 @@ export class Discipline {
   readonly #questions: Questions;
   readonly #peers: PeerWatch | null;
   #peerRounds = 0;
-  /** It is unknown which releases earlier runs have carried out. */
+  /** True if the memory does not say which releases earlier runs have carried out. */
   readonly #forgotReleases: boolean;
   /** Number of the last release that was carried out, or is assumed to have been; null if there is none. */
   #released: number | null;
@@ -87,7 +84,7 @@ export class Discipline {
     return this.#time.limits;
   }
 
-  /** Inputs must not go back in time. */
+  /** Processes one input and returns its effects. Inputs must not go back in time. */
   handle(input: ClockInput): readonly ClockEffect[] {
     this.#time.advance(input);
     this.#take(input);
@@ -161,7 +158,7 @@ export class Discipline {
     }
   }
 
-  /** Earlier statements of peers and sources cannot be compared with later ones. */
+  /** Measurements of peers and sources from before a new epoch cannot be compared with later ones. */
   #epochEnded(): void {
     this.#peers?.forget();
     this.#answers.epochEnded();
@@ -173,7 +170,7 @@ export class Discipline {
     if (out.mustRemember) this.#rememberedMono = now.mono;
   }
 
-  // ── what is told to others ─────────────────────────────────────────────────────────────────────────────────────
+  // ── published state ────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Earliest monotonic instant at which a source or the peers are due. */
   nextPollMono(): bigint {
@@ -203,7 +200,7 @@ export class Discipline {
     return ownStamp(this.#time.tracker.bound, mono);
   }
 
-  /** A peer has been given this clock's time. @returns whether the clock is to be ticked now, to ask the peers in return */
+  /** Notes that a peer has queried this clock. @returns whether to tick the clock now, to query the peers in return */
   askedBy(peer: string, mono: MonoNs): boolean {
     return this.#peers?.askedBy(peer, mono) ?? false;
   }
@@ -233,12 +230,12 @@ export class Discipline {
     return this.#time.tracker.rate;
   }
 
-  /** The leap table that labels are currently made with. */
+  /** The leap table currently used to convert between TAI and UTC. */
   get table(): LeapTable {
     return this.#leap.table;
   }
 
-  /** @param stopping nothing more is served after this */
+  /** @param stopping true if no more time will be served after this call */
   memory(stopping = false): ClockMemory {
     return {
       ...this.#time.memory(stopping),
@@ -268,13 +265,12 @@ export class Discipline {
   }
 
   /**
-   * A serving clock stops at once. One that does not serve yet is only kept from serving, unless its oscillator is in doubt:
-   * then its samples are no longer consistent either, and it begins a new epoch.
+   * Acts on the outcome of a peer round. A serving clock that is outvoted or disputed stops at once. A clock that does not serve yet is
+   * only kept from serving, unless its oscillator is in doubt: then its samples are inconsistent too, and it begins a new epoch.
    *
-   * A clock that knows no time, such as that of a witness, has nothing to stop. It still begins a new epoch (`moved`):
-   * otherwise the others would go on finding that its oscillator moved, and some could not tell whether it was their own. The
-   * same holds for a clock that could serve by now if it were not for such a finding. No later comparison would resolve it,
-   * because each one refers to the difference from before.
+   * A clock without any time, such as a witness's, has nothing to stop but still begins a new epoch (`moved`). Otherwise its peers would
+   * keep finding that its oscillator moved, and some could not rule out their own. The same applies to a clock that only such a finding
+   * keeps from serving: every later comparison would refer to the old difference.
    */
   #onRound({ verdict, oscillators, deadlocked, detail }: RoundOutcome): void {
     const { isServing, tracker, limits } = this.#time;
@@ -292,16 +288,15 @@ export class Discipline {
   // ── leap seconds ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Samples give UTC, which the leap table converts to TAI. If the table was wrong when the last sample was read, everything
-   * known so far is wrong, and is dropped before the doubt about that leap second is settled. This is no disruption, because no
-   * assumption was broken. If the last sample was read before the leap second, it was converted correctly and remains valid
-   * across it.
+   * Applies a new leap table, which converts the UTC of samples to TAI. If the old table was wrong for the last sample, all samples are
+   * dropped before the doubt about that leap second is settled. This is not a disruption, because no assumption was broken. A sample read
+   * before the leap second was converted correctly and stays valid.
    */
   #onLeapKnowledge(knowledge: LeapKnowledge): void {
     const { now, instant, tracker, out } = this.#time;
     const since = now.mono - (tracker.known?.lastSampleMono ?? now.mono);
-    // A table that lacks an inserted second gives a TAI that is a second early, and servers label that second in different
-    // ways. The margin makes an instant close to that midnight count as after it.
+    // A table that lacks an inserted second gives a TAI one second early, and servers differ in how they report that second. The margin
+    // makes an instant close to that midnight count as after it.
     const read = taiNs(instant - since + tuning.leapGuardNs + NS_PER_S);
     const before = taiMinusUtcAt(read, this.#leap.table);
     this.#leap.learn(knowledge);

@@ -1,4 +1,4 @@
-/** The events of the clock, each of which can become an audit record. Sign convention: TAA − reference. */
+/** The clock's events, each of which can become an audit record. Offsets are TAA − reference. */
 
 import type { ClockState, DurNs, MonoNs, TaiInterval, TaiNs } from '../../time/types.js';
 import type { LeapChange, LeapVotes } from '../../time/leap-votes.js';
@@ -12,10 +12,10 @@ export type SourceRole = 'reference' | 'monitor';
 /** Why a request gave no sample: a failed test of the packet or host report, an improbable offset, or no response. */
 export type RejectionTest = PacketTest | HostTest | 'innovation' | 'answered';
 
-/** Why a source cannot be asked at all. */
+/** Why a source cannot be polled at all. */
 export type TroubleCode = 'sourceUnresolved' | 'keysNotEstablished';
 
-/** When it happened: on the monotonic clock, and in TAI as far as it was known. */
+/** The time of an event: on the monotonic clock, and in TAI if that was known. */
 export interface EventTime {
   readonly mono: MonoNs;
   readonly tai: TaiInterval | null;
@@ -27,7 +27,7 @@ export interface TransitionEvent extends EventTime {
   readonly from: ClockState;
   readonly to: ClockState;
   readonly reason: TransitionReason;
-  /** For a person: for an empty intersection both statements that exclude each other. */
+  /** Human-readable explanation. For an empty intersection it states both intervals. */
   readonly detail: string;
 }
 
@@ -42,12 +42,12 @@ export interface ComparisonEvent extends EventTime {
   readonly offset: DurNs;
   /** The true difference lies within offset ± uncertainty. */
   readonly uncertainty: DurNs;
-  /** Round trip. */
+  /** Round-trip time. */
   readonly delay: DurNs;
   readonly state: ClockState;
   /** Number of the accepted reference sample; 0 for a monitor. */
   readonly sample: number;
-  /** TAI − UTC that was used to read the source's label. */
+  /** TAI − UTC that was used to convert the source's time stamp. */
   readonly taiMinusUtc: number;
 }
 
@@ -65,14 +65,14 @@ export type AnomalyCode =
   | 'workerStalled'
   | 'workerStopped'
   | 'budgetExhausted'
-  /** Samples cannot come from as many addresses as the profile needs. */
+  /** Fewer addresses give samples than the profile requires. */
   | 'tooFewAddresses'
   | 'memoryRejected'
   /** The memory file cannot be written. A restart would then forget latches and the polling budget. */
   | 'persistFailed'
   | 'persistRecovered'
   | 'sourceRoleChanged'
-  /** For half a minute or longer no response of the source could be used; and the first that could be again. */
+  /** `sourceRefused`: no response of the source was usable for at least 30 s. `sourceUsable`: a response is usable again. */
   | 'sourceRefused'
   | 'sourceUsable'
   | TroubleCode
@@ -100,14 +100,14 @@ export interface KissEvent extends EventTime {
   readonly kind: 'kod';
   readonly source: string;
   readonly address: string;
-  /** Four letters. */
+  /** The four-letter kiss code. */
   readonly code: string;
   readonly authenticated: boolean;
 }
 
 /**
- * `dailyCheck`: once a UTC day, the list's statement and its remaining life; `preset`: a leap second is decided for the coming
- * midnight; `executed`: the clock has passed it; `doubtful`: a midnight has passed about which there was doubt.
+ * `dailyCheck`: the list's vote and remaining validity, once per UTC day. `preset`: a leap second is decided for the coming midnight.
+ * `executed`: the clock has passed that leap second. `doubtful`: a midnight in doubt has passed.
  */
 export type LeapPhase = 'dailyCheck' | 'preset' | 'executed' | 'doubtful';
 

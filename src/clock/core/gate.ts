@@ -1,6 +1,6 @@
 /**
- * Filters in front of the point estimate. They keep samples that are true but useless from disturbing the best time. The
- * promised bound does not depend on them: it uses every valid sample.
+ * Sample filters for the point estimate. They keep valid but noisy samples from disturbing the best time. The guaranteed bound does not
+ * depend on them: it uses every valid sample.
  */
 
 import { scaleUp } from './bound.js';
@@ -27,7 +27,7 @@ export function innovation(estimate: Estimate, sample: Sample): bigint {
   return sample.theta - predict(estimate, sample.mid);
 }
 
-/** Distance between the line and its newest sample. After a bend it can be milliseconds; the drift since then adds to it. */
+/** Distance between the fitted line and its newest sample. After a rate change it can be milliseconds; later drift adds to it. */
 export function missedNewest(estimate: Estimate, window: readonly Sample[]): bigint {
   const newest = window.at(-1);
   return newest === undefined ? 0n : magnitude(innovation(estimate, newest));

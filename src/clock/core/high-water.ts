@@ -1,16 +1,16 @@
 /**
- * The highest time ever served, kept over restarts: no run of the clock serves an earlier time. After a forward jump (a lying
- * reference, a manipulated file) the mark lies in the future, and the clock would wait for it without a word. Therefore this is
- * reported once each time, and an operator's recorded release clears the mark.
+ * The high-water mark: the highest time ever served, kept over restarts so that the clock never serves an earlier time. After a forward
+ * jump (a false reference, a manipulated file) the mark lies in the future and blocks service. This is reported once per occurrence, and an
+ * operator's recorded release clears the mark.
  *
- * A process may die at any moment, and readings are not written to disk. So the stored mark is ahead of the served time by a
- * short lease, which is renewed long before it ends. After a crash the next run waits until the lease has passed.
+ * A process may die at any moment, and readings are not written to disk. So the stored mark leads the served time by a short lease, which
+ * is renewed long before it ends. After a crash the next run waits until the lease has passed.
  */
 
-/** The mark is written every second (./discipline.ts). The second second is a reserve for a slow disk. */
+/** The mark is written every second (./discipline.ts). The extra second is a reserve for a slow disk. */
 export const LEASE_NS = 2_000_000_000n;
 
-/** A mark that is further ahead than this is no lease but the result of a forward jump: an operator must look at it. */
+/** A mark further ahead than this results from a forward jump, not from the lease, and needs an operator. */
 const SUSPECT_NS = LEASE_NS + 1_000_000_000n;
 
 export class HighWater {
@@ -37,9 +37,7 @@ export class HighWater {
     if (tai > this.#mark) this.#mark = tai;
   }
 
-  /**
-   * Distance of the mark ahead of the reference's time, if it is too far to wait for. Returned once each time; otherwise null.
-   */
+  /** Returns how far the mark is ahead of `tai` if that is too far to wait for, once per occurrence; otherwise null. */
   poisoned(tai: bigint): bigint | null {
     const ahead = this.#mark - tai;
     if (this.#told || ahead <= SUSPECT_NS) return null;
@@ -47,7 +45,7 @@ export class HighWater {
     return ahead;
   }
 
-  /** The mark is too far ahead to be waited for. */
+  /** True if the mark is so far ahead that only an operator's release can clear it. */
   get waitsForRelease(): boolean {
     return this.#told;
   }

@@ -1,4 +1,4 @@
-/** Inputs and effects of the clock's pure part. */
+/** The inputs and effects of the clock's pure core (./discipline.ts). */
 
 import type { MonoNs } from '../../time/types.js';
 import type { ClockEvent, TroubleCode } from './events.js';
@@ -23,7 +23,7 @@ export interface DisciplineConfig {
   readonly peers?: PeersConfig;
 }
 
-/** When an input happened. */
+/** The time at which an input happened. */
 export interface Moment {
   readonly mono: MonoNs;
   /** Host's wall clock, POSIX ns: for budgets and back-off only. */
@@ -32,7 +32,7 @@ export interface Moment {
 
 export type ReleaseWhat = 'latch' | 'highWater' | 'leap';
 
-/** An operator's recorded decision; `number` grows with every one of this node. */
+/** An operator's recorded release. `number` increases with each release for this node. */
 export interface ClockReleaseOrder {
   readonly what: ReleaseWhat;
   readonly number: number;
@@ -49,14 +49,14 @@ export type ClockInput = Moment &
         readonly exchange: Exchange;
       }
     | { readonly kind: 'noAnswer'; readonly source: string; readonly address: string }
-    /** The host's chronyd was asked and has answered. */
+    /** The host's chronyd has answered a query. */
     | {
         readonly kind: 'hostReport';
         readonly source: string;
         readonly address: string;
         readonly report: HostReport;
       }
-    /** A source cannot be asked. This ends when it has addresses. */
+    /** A source cannot be polled. The fault ends when the source has addresses again. */
     | {
         readonly kind: 'trouble';
         readonly source: string;
@@ -69,11 +69,11 @@ export type ClockInput = Moment &
         readonly round: number;
         readonly exchange: PeerExchange;
       }
-    /** The peers can neither be asked nor answered. */
+    /** The peer socket can neither send nor receive. */
     | { readonly kind: 'peerSocketFailed'; readonly detail: string }
     /** The members of the cluster have changed. */
     | { readonly kind: 'peers'; readonly peers: PeersConfig }
-    /** This many rounds among the peers are needed without the usual pause. */
+    /** A caller needs this many peer rounds without the usual pause. */
     | { readonly kind: 'peerRounds'; readonly rounds: number }
     | { readonly kind: 'suspended'; readonly forNs: bigint }
     /** The hypervisor's disruption marker has changed. */
@@ -81,7 +81,7 @@ export type ClockInput = Moment &
     /** The clock's thread was not run for this long, while the oscillator ran on. */
     | { readonly kind: 'paused'; readonly forNs: bigint }
     | { readonly kind: 'wallStepped'; readonly byNs: bigint }
-    /** `number` grows with every release of this node. One that is not larger than the last has been carried out already. */
+    /** A release whose `number` is not larger than the last one has already been carried out. */
     | ({ readonly kind: 'release' } & ClockReleaseOrder)
     /**
      * The releases that were on the node's disk when it started. A clock that does not know which of them it has carried out
@@ -97,8 +97,8 @@ export type WithoutMoment<T> = T extends unknown ? Omit<T, keyof Moment> : never
 export type ClockEffect =
   | { readonly kind: 'ask'; readonly source: string; readonly address: string }
   | { readonly kind: 'askPeers'; readonly round: number; readonly peers: readonly string[] }
-  /** A round among the peers is over that somebody waits for. */
+  /** A peer round that a caller waits for has ended. */
   | { readonly kind: 'peerRound' }
   | { readonly kind: 'event'; readonly event: ClockEvent }
-  /** Something that must survive a restart has changed. */
+  /** State that must survive a restart has changed and must be written. */
   | { readonly kind: 'remember' };

@@ -19,9 +19,9 @@ export type DisruptionReason =
   | 'machineDisrupted'
   /** A majority of the cluster agrees on a time that contradicts this clock. */
   | 'outvoted'
-  /** Another clock contradicts this one, and no majority tells which is right. */
+  /** Another clock contradicts this one, and no majority decides which is right. */
   | 'disputed'
-  /** Comparisons with peers show that this host's oscillator moved, or may have. All of them start afresh. */
+  /** Comparisons with peers show that this host's oscillator moved, or may have. All comparisons start afresh. */
   | 'oscillatorDoubted';
 
 export type TransitionReason =
@@ -45,7 +45,7 @@ export interface Machine {
   readonly epoch: number;
   /** Wall-clock instants of the disruptions within the last hour; kept over restarts. */
   readonly disruptions: readonly bigint[];
-  /** Latch: out of tolerance because of a rate that no oscillator has, until an operator releases it. */
+  /** Latch: the measured rate is impossible for an oscillator, so the clock stays out of tolerance until an operator releases it. */
   readonly rateHeld: boolean;
   /**
    * Latch: disrupted by a dispute that no majority decides, until an operator releases it and a fresh sample of the reference
@@ -54,17 +54,17 @@ export interface Machine {
   readonly disputed: boolean;
 }
 
-/** The facts on which `assess` decides. */
+/** The facts from which an `assess` event decides the state. */
 export interface Assessment {
   readonly samples: number;
   readonly addresses: number;
-  /** Since the last accepted reference sample. */
+  /** Time since the last accepted reference sample. */
   readonly ageNs: bigint;
   /** max(latest − best, best − earliest). */
   readonly halfWidthNs: bigint;
-  /** No later time was served before, so that time would not go back. */
+  /** The time is not below the high-water mark, so serving it would not go backwards. */
   readonly aboveHighWater: boolean;
-  /** This clock's knowledge and a peer's promise contradict each other. */
+  /** This clock's bound and the bound that a peer serves contradict each other. */
   readonly inDoubt: boolean;
 }
 
@@ -72,9 +72,9 @@ export interface MachineLimits {
   readonly samplesNeeded: number;
   readonly addressesNeeded: number;
   readonly staleAfterNs: bigint;
-  /** Above: holdover. */
+  /** Half-width above which the clock is in holdover. */
   readonly syncNs: bigint;
-  /** Above: out of tolerance. */
+  /** Half-width above which the clock is out of tolerance. */
   readonly holdNs: bigint;
 }
 
@@ -83,7 +83,7 @@ export type MachineEvent =
   | { readonly kind: 'assess'; readonly facts: Assessment }
   | { readonly kind: 'disruption'; readonly reason: DisruptionReason; readonly wallNs: bigint }
   /**
-   * This host's oscillator seems to have moved while no time is served. No disruption, but a new epoch, so that all compare
+   * The oscillator seems to have moved while no time is served. This is not a disruption, but begins a new epoch so that all peers compare
    * afresh.
    */
   | { readonly kind: 'moved' }
@@ -91,12 +91,12 @@ export type MachineEvent =
   | { readonly kind: 'leapLearnt' }
   | { readonly kind: 'excessRate' }
   | { readonly kind: 'referenceAnomaly' }
-  /** `inDoubt`: in the last round this clock's knowledge and a peer's statement contradicted each other. */
+  /** `inDoubt`: in the last round this clock's bound contradicted a peer's. */
   | { readonly kind: 'released'; readonly inDoubt: boolean };
 
 export interface MachineStep {
   readonly machine: Machine;
-  /** Null if nothing changed. */
+  /** The reason for the transition; null if nothing changed. */
   readonly reason: TransitionReason | null;
 }
 
@@ -180,7 +180,7 @@ export function machineStep(machine: Machine, event: MachineEvent, limits: Machi
     case 'disruption':
       return onDisruption(machine, event.reason, event.wallNs);
     case 'leapLearnt':
-      // A disputed clock goes on waiting for an operator.
+      // A disputed clock keeps waiting for an operator.
       return goNewEpoch(machine, machine.disputed ? machine.state : 'unsynchronised', 'leapLearnt');
     case 'excessRate':
       if (machine.rateHeld) return stay(machine);
@@ -189,8 +189,8 @@ export function machineStep(machine: Machine, event: MachineEvent, limits: Machi
       return goNewEpoch(machine, 'quarantined', 'referenceAnomaly');
     case 'released': {
       const held = machine.state === 'quarantined' || machine.rateHeld || machine.disputed;
-      // A clock without a latch, such as that of a witness, may still be in conflict with peers that compare its oscillator
-      // with an earlier position. A new epoch makes all of them compare afresh.
+      // Even a clock without a latch, such as a witness's, may be in conflict with peers that compare its oscillator with an old baseline.
+      // A new epoch resets that baseline.
       if (!held && !event.inDoubt && machine.state !== 'unsynchronised') return stay(machine);
       return goNewEpoch(
         { ...machine, disruptions: [], rateHeld: false, disputed: false },

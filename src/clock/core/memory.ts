@@ -1,9 +1,9 @@
 /**
- * What the clock keeps over a restart: drift, the highest time ever served, the epoch, the latches, doubts about leap seconds,
- * and polling budgets and back-off. Samples are not kept, because the monotonic clock starts anew.
+ * The clock's memory, i.e. the state that it persists over a restart: drift, high-water mark, epoch, latches, doubts about leap seconds,
+ * polling budgets and back-off. Samples are not kept, because the monotonic clock starts anew.
  *
- * One JSON object with 64-bit numbers as decimal strings. `decodeMemory` is total: it returns null for anything but a complete
- * and plausible memory. Its caller checks the checksum, and whether host and clocksource are the same (../memory-file.ts).
+ * The encoding is one JSON object with 64-bit numbers as decimal strings. `decodeMemory` never throws: it returns null unless the memory is
+ * complete and plausible. Its caller checks the checksum, host and clocksource (../memory-file.ts).
  */
 
 import type { BackOff, Budget } from './budget.js';
@@ -17,9 +17,7 @@ export interface SourceMemory {
 }
 
 export interface ClockMemory {
-  /**
-   * Last well-known rate of TAI against mono, ppb; null if none. A start value for the best time; the bound does not use it.
-   */
+  /** Last reliable rate of TAI against mono, ppb; null if none. It seeds the best time; the bound does not use it. */
   readonly driftPpb: number | null;
   /** Highest TAI ever served. */
   readonly highWaterTai: bigint;
@@ -150,9 +148,9 @@ export function decodeMemory(text: string): ClockMemory | null {
       rateHeld: flag(fields['rateHeld']),
       disputed: flag(fields['disputed']),
       released: release(fields['released']),
-      // Memories of version 1 do not have it.
+      // Absent in version 1.
       leapDoubt: fields['leapDoubt'] === undefined ? null : orNull(fields['leapDoubt'], leapDoubt),
-      // Nor do those of version 2 have these.
+      // Absent in versions 1 and 2.
       leapEntries: fields['leapEntries'] === undefined ? [] : list(fields['leapEntries']).map(leapEntry),
       disruptions: list(fields['disruptions']).map(bigint),
       sources: Object.fromEntries(sources),

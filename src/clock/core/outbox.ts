@@ -25,7 +25,7 @@ export class Outbox {
     this.tell({ kind: 'anomaly', ...this.#eventTime(), code, source, detail });
   }
 
-  /** Something that must survive a restart has changed. */
+  /** State that must survive a restart has changed and must be written. */
   remember(): void {
     this.#mustRemember = true;
   }

@@ -1,6 +1,6 @@
 /**
- * The served time: a continuous, piecewise linear function from the monotonic clock to TAI. Corrections are slewed at 100 ppm
- * at most, so the served time never goes back and never jumps. A step is possible only between two epochs, while no time is
+ * The served time: a continuous, piecewise linear function from the monotonic clock to TAI. An `Overlay` is one piece of it. Corrections
+ * are slewed at 100 ppm at most, so the served time never goes back or jumps. A step is possible only between two epochs, while no time is
  * served.
  */
 
@@ -17,11 +17,11 @@ export interface Overlay {
   /** Rate against mono minus one, until `untilMono`: oscillator's rate plus the correction being slewed in. */
   readonly ratePpb: bigint;
   readonly untilMono: MonoNs;
-  /** Rate afterwards: the oscillator's alone. */
+  /** Rate after `untilMono`: the oscillator's rate without a correction. */
   readonly afterPpb: bigint;
 }
 
-/** Served TAI at `mono`. Another thread may have read its clock just before the piece began; then the beginning counts. */
+/** Served TAI at `mono`. An instant before the overlay's start, which another thread may have read, counts as that start. */
 export function overlayAt(overlay: Overlay, mono: MonoNs): TaiNs {
   const age = mono > overlay.mono ? mono - overlay.mono : 0n;
   const bent = overlay.untilMono - overlay.mono;
@@ -31,21 +31,19 @@ export function overlayAt(overlay: Overlay, mono: MonoNs): TaiNs {
   );
 }
 
-/** The part of its correction that a piece of served time has applied by `mono`. */
+/** The part of its correction that an overlay has applied by `mono`. */
 export function slewedBy(overlay: Overlay, mono: MonoNs): bigint {
   const age = mono > overlay.mono ? mono - overlay.mono : 0n;
   const bent = overlay.untilMono - overlay.mono;
   return scaleDown(age < bent ? age : bent, overlay.ratePpb - overlay.afterPpb);
 }
 
-/** A new piece that begins at `tai`, not connected to the previous one. Only while no time is served. */
+/** A new overlay that starts at `tai`, discontinuous with the previous one. Allowed only while no time is served. */
 export function seedOverlay(mono: MonoNs, tai: TaiNs, ratePpb: bigint): Overlay {
   return { mono, tai, ratePpb, untilMono: mono, afterPpb: ratePpb };
 }
 
-/**
- * A new piece that slews the served time towards `target`, its correct value at `mono`, and then runs at the oscillator's rate.
- */
+/** A new overlay that slews the served time towards `target`, its correct value at `mono`, and then runs at the oscillator's rate. */
 export function steer(overlay: Overlay, mono: MonoNs, target: bigint, ratePpb: bigint): Overlay {
   const tai = overlayAt(overlay, mono);
   const error = target - tai;

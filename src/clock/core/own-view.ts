@@ -1,4 +1,4 @@
-/** This node's statements about its own clock: for a peer's request, and for judging a round among the peers. */
+/** Describes this node's own clock, for responses to peers and for evaluating a peer round. */
 
 import { taiNs, type MonoNs } from '../../time/types.js';
 import { boundAt, type Bound } from './bound.js';
@@ -6,13 +6,13 @@ import type { Machine } from './machine.js';
 import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';
 import { isServing, type NodeView, type PeerExchange, type Range } from './peer-relation.js';
 
-/** What a response contains beside its time stamps. */
+/** The fields of a peer response other than its time stamps. */
 export type Standing = Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
 
 /** Range of TAI − own oscillator. If `mono` was read just before the bound began, the beginning of the bound counts. */
 const claimAt = (bound: Bound, mono: MonoNs): Range => boundAt(bound, mono > bound.mono ? mono : bound.mono);
 
-/** @param bound null while nothing is known */
+/** @param bound null while the clock knows no time */
 export function ownStamp(bound: Bound | null, mono: MonoNs): PeerStamp {
   if (bound === null) return { mono, ...NOTHING_KNOWN };
   const { lo, hi } = claimAt(bound, mono);
@@ -28,7 +28,7 @@ export function ownStanding(
   return { state, disputed, epoch, ratePpb: bound?.ratePpb ?? 0n, rhoPpb: bound?.rhoPpb ?? rhoPpb };
 }
 
-/** Takes the place of a node's name. No member can have this name. */
+/** Placeholder for the local node's name. No member can have this name. */
 export const THIS_NODE = 'this node';
 
 export function ownView(

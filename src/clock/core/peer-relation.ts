@@ -1,11 +1,11 @@
 /**
- * Evaluates an exchange with a peer, and tells whether two nodes' clocks can both be right. Integers only, rounded outward.
+ * Evaluates an exchange with a peer, and decides whether two nodes' clocks can both be right. Uses only integers, rounded outward.
  *
- * There are two tests for each pair, and a failure of either is a proof:
- *  - *claims*: both nodes state a range for TAI. If the ranges exclude each other, one of the two promises is broken.
- *  - *oscillators*: both nodes assume a rate within f ± ρ. Then the difference of their oscillators can change only at a rate
- *    within (f₁ − f₂) ± (ρ₁ + ρ₂). If an exchange shows that it moved further, one of them was paused, stepped or slewed beyond
- *    ρ. This detects errors that have not yet reached the limit of a promise: anything larger than half of a round trip.
+ * Each pair gets two tests, and failing either proves a fault:
+ * - *claims*: both nodes state a range for TAI. If the ranges do not overlap, one of them is wrong.
+ * - *oscillators*: both nodes assume a rate within f ± ρ, so the difference of their oscillators can change only at a rate within (f₁ − f₂)
+ *   ± (ρ₁ + ρ₂). If it moved further, one of them was paused, stepped or slewed beyond ρ. This detects any error larger than half a round
+ *   trip, even while the claims still overlap.
  */
 
 import type { ClockState, MonoNs } from '../../time/types.js';
@@ -19,7 +19,7 @@ export interface Range {
   readonly hi: bigint;
 }
 
-/** One request and its response, as the requesting node sees them. */
+/** One request and its response, as seen by the requesting node. */
 export interface PeerExchange {
   /** Own oscillator just before the request left and just after the response arrived. */
   readonly m1: MonoNs;
@@ -38,7 +38,7 @@ export interface PeerExchange {
 export interface NodeView {
   readonly name: string;
   readonly epoch: number;
-  /** The node serves time. Only then is its claim a promise. */
+  /** The node serves time. Only then does it guarantee its claim. */
   readonly serving: boolean;
   /** TAI − the observer's oscillator, according to this node; null if it knows no time. */
   readonly claim: Range | null;
@@ -97,11 +97,11 @@ export function claimsExclude(a: NodeView, b: NodeView): boolean {
 
 /** Follows the difference of two oscillators, and the range that the assumptions about both allow for it. */
 export class OscillatorTrack {
-  /** Where the difference must be if both assumptions held in these epochs. */
+  /** The range in which the difference must lie if both rate assumptions held in these epochs. */
   #expected: Range | null = null;
   /**
-   * Where the difference has been since it left the expected range. Over a long path most single measurements are too coarse to
-   * show the move. Their intersection goes on showing it, so that one node's finding lasts until a majority has made its own.
+   * Range of the difference since it left the expected range. Over a long path most single measurements are too coarse to show the move.
+   * Their intersection keeps showing it, so one node's finding lasts until a majority has found the same.
    */
   #moved: Range | null = null;
   #last: { readonly at: MonoNs; readonly rates: Range; readonly epochs: readonly [number, number] } | null =

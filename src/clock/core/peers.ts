@@ -1,20 +1,19 @@
 /**
- * The nodes of a cluster compare their clocks in rounds. In a round, this node asks all peers at the same time. Once all have
- * answered, or the window has closed, it reaches a verdict. It never relies on what one peer says about another: whether B and
- * C agree is computed from what each of them told this node.
+ * Compares this node's clock with its peers' clocks in rounds. In a round the node queries all peers at once, and reaches a verdict when
+ * all have answered or the window has closed. It never relies on what one peer says about another: whether B and C agree is computed from
+ * their own responses.
  *
- *  - *outvoted*: a majority of the voters agree among themselves, and all of them contradict this node. Voters that do not
- *    serve yet count as well: their knowledge is as good, and otherwise one wrong clock that serves could keep them from
- *    serving for ever.
- *  - *disputed*: this node's promise contradicts that of a peer which no majority finds wrong, and no majority agrees with this
- *    node either. Nobody can tell which of the two is right, so both stop.
- *  - *doubted*: the same, but a majority agrees with this node (and one with the peer), or only their oscillators moved apart.
- *    One of the two is wrong, and nothing is measured with either until a later round tells which.
- *  - *agree*: a majority of the cluster, including this node, agrees.
- *  - *unknown*: too few peers answer.
+ * - *outvoted*: a majority of the voters agree with each other and contradict this node. Voters that do not serve yet count too: their
+ *   bounds are just as valid, and otherwise one wrong serving clock could block them for ever.
+ * - *disputed*: this node's bound contradicts that of a peer that is not outvoted, and no majority agrees with this node either. Nobody can
+ *   tell which is right, so both stop.
+ * - *doubted*: the same, but each of the two has a majority, or only their oscillators moved apart. Neither clock is used for measurements
+ *   until a later round shows which is wrong.
+ * - *agree*: a majority of the cluster, including this node, agrees.
+ * - *unknown*: too few peers answer.
  *
- * `agree` needs two rounds in a row, and so does a dispute, because a step between two responses of one round looks like a
- * dispute in that round. `outvoted` and `doubted` take effect at once. One or two lost datagrams do not end `agree`.
+ * `agree` and `disputed` need two rounds in a row, because a step between two responses of one round looks like a dispute. `outvoted` and
+ * `doubted` take effect at once. One or two lost datagrams do not end `agree`.
  */
 
 import { apart } from '../../time/interval.js';
@@ -45,23 +44,22 @@ export interface PeersConfig {
 export const peerTuning = {
   /** Interval between the beginnings of two rounds while nothing is suspicious. */
   restNs: 500n * NS_PER_MS,
-  /** The same until this node agrees with the others, and while an answer is missing or any two clocks contradict each other. */
+  /** Interval until this node agrees with the others, and while a response is missing or any two clocks conflict. */
   roundNs: 200n * NS_PER_MS,
-  /** The same for rounds that a caller waits for. */
+  /** Interval for rounds that a caller waits for. */
   hurryNs: 5n * NS_PER_MS,
   /** A round ends after this time, even if responses are missing. */
   windowNs: 150n * NS_PER_MS,
-  /** A peer that was asked this long ago, and has not answered since, is silent. */
+  /** A peer that has not answered for this long counts as silent. */
   silentNs: 600n * NS_PER_MS,
   /** After this many rounds in a row without a response, rounds no longer wait for the peer. */
   waitedRounds: 2,
-  /** Rounds in a row that establish `agree`, and a dispute. */
+  /** Number of rounds in a row needed to establish `agree` or a dispute. */
   roundsToEstablish: 2,
   /** Rounds in a row without agreement that end `agree`. */
   roundsToForget: 3,
   /**
-   * How long two nodes in conflict, neither of which has a majority, wait for the others to find whose oscillator moved. Then
-   * both begin a new epoch.
+   * How long two conflicting nodes without a majority wait for the others to decide whose oscillator moved. Then both begin a new epoch.
    */
   deadlockNs: 1000n * NS_PER_MS,
 } as const;
@@ -81,13 +79,13 @@ export interface RoundOutcome {
   readonly verdict: RoundVerdict;
   /** This node and a peer contradict each other, so this node must not start to serve time now. */
   readonly inDoubt: boolean;
-  /** An oscillator has moved beyond what was assumed, so that samples are in doubt as well as the served time. */
+  /** An oscillator has moved more than was assumed, so the samples are in doubt as well as the served time. */
   readonly oscillators: boolean;
-  /** No majority will tell whether this node's oscillator moved or a peer's, so both must begin a new epoch. */
+  /** No majority can decide whether this node's oscillator moved or a peer's, so both must begin a new epoch. */
   readonly deadlocked: boolean;
-  /** Somebody waits for this round. */
+  /** A caller waits for this round. */
   readonly wanted: boolean;
-  /** For a person. */
+  /** Human-readable explanation. */
   readonly detail: string;
   readonly notes: readonly PeerNote[];
 }
@@ -110,11 +108,11 @@ interface Peer {
   votes: boolean;
   readonly watchedSince: MonoNs;
   verdict: PeerVerdict;
-  /** Null before the first answer. */
+  /** Time of the peer's last response; null before the first. */
   heardMono: MonoNs | null;
-  /** Beginning of the first round since then that it did not answer; null if there is none. */
+  /** Start of the first round that the peer has missed since its last response; null if there is none. */
   unansweredSince: MonoNs | null;
-  /** When it last asked for this node's clock. */
+  /** When the peer last queried this node's clock. */
   askedMono: MonoNs | null;
   missedInARow: number;
   silent: boolean;
@@ -122,9 +120,9 @@ interface Peer {
   missed: number;
   delay: bigint | null;
   difference: Range | null;
-  /** Epoch and dispute, from its last response. */
+  /** The epoch and dispute flag of the peer's last response. */
   said: { readonly epoch: number; readonly disputed: boolean } | null;
-  /** Since when its oscillator and this node's are in conflict without a majority for either, and its epoch at that time. */
+  /** Start of an undecided conflict between the peer's oscillator and this node's, and the peer's epoch at that time. */
   atOdds: { readonly since: MonoNs; readonly epoch: number } | null;
 }
 
@@ -139,9 +137,9 @@ interface Round {
 interface Conflict {
   readonly a: number;
   readonly b: number;
-  /** Their oscillators have moved apart. */
+  /** The two oscillators have moved apart. */
   readonly oscillators: boolean;
-  /** Their promises contradict each other. This node's claim counts as one even before it serves time. */
+  /** The two served bounds contradict each other. This node's own claim counts even before it serves time. */
   readonly promises: boolean;
   readonly detail: string;
 }
@@ -161,7 +159,7 @@ export class PeerWatch {
   #otherInARow = 0;
   /** Nothing in the last round was suspicious. */
   #isCalm = false;
-  /** Result of `#leftInDispute` in the last round. */
+  /** Result of `#findDisputedPeer` in the last round. */
   #leftBefore: string | null = null;
 
   constructor(config: PeersConfig, now: MonoNs) {
@@ -192,7 +190,7 @@ export class PeerWatch {
     return this.#verdict;
   }
 
-  /** Earliest instant at which `due` or `close` has something to do. */
+  /** Earliest instant at which a round begins or times out. */
   nextMono(): bigint {
     if (this.#peers.length === 0) return this.#lastBegun + (1n << 62n);
     return this.#round === null ? this.#nextMono : this.#round.begun + peerTuning.windowNs;
@@ -205,9 +203,8 @@ export class PeerWatch {
   }
 
   /**
-   * This node has begun a new epoch: earlier verdicts no longer apply. The round in progress is abandoned as well. The
-   * oscillator of a host that was suspended has not counted that time, and a response from before would become the baseline for
-   * all later comparisons.
+   * Resets the verdict and abandons the current round, because this node has begun a new epoch. A suspended host's oscillator has not
+   * counted that time, so an earlier response would become a false baseline for all later comparisons.
    */
   forget(): void {
     this.#verdict = 'unknown';
@@ -235,10 +232,10 @@ export class PeerWatch {
   }
 
   /**
-   * A peer asks for this node's clock. If it does so at the pace of suspicion, it may have seen what this node has not: over a
-   * coarse path a single round often shows nothing. So this node compares the clocks, too.
+   * Notes that a peer queried this node's clock. If the peer polls at the faster interval used under suspicion, it may have seen a conflict
+   * that this node missed over a coarse path. So this node starts a round too.
    *
-   * Nodes cannot keep each other awake by this. Whoever is asked in return has just begun a round.
+   * Two nodes cannot trigger each other endlessly, because the peer that is queried in return has just begun a round.
    *
    * @returns whether a round is due now
    */
@@ -359,11 +356,11 @@ export class PeerWatch {
   }
 
   /**
-   * Whether a peer has just stopped because of a dispute. After that its claim is gone, in which this node would have seen the
-   * conflict in the next round. Unless a majority agrees with this node, it is the other party of the dispute.
+   * Returns a message if a peer has just stopped because of a dispute, otherwise null. A stopped peer has no claim, so this node would not
+   * see the conflict itself. Unless a majority agrees with this node, it is the other party to the dispute.
    *
-   * Returned once for each stop, so that a peer that still waits for its own release does not undo this node's. It counts for
-   * two rounds: a peer can claim a dispute at will, and one lost datagram from the others must not be enough to confirm it.
+   * Each stop is returned once, so that a peer still waiting for its release does not undo this node's. It counts for two rounds: a peer
+   * can claim a dispute at will, and one lost datagram from the others must not be enough to confirm it.
    */
   #leftInDispute(round: Round): string | null {
     let left: string | null = null;
@@ -379,8 +376,8 @@ export class PeerWatch {
   }
 
   /**
-   * Whether this node and a peer have been in conflict for too long, or the peer has begun a new epoch. In the second case this
-   * node must begin one, too: the conflict ended with the peer's old epoch, and not because this node was right.
+   * Returns a message if this node and a peer have been in conflict for too long, or the peer has begun a new epoch. In the second case
+   * this node must begin one too: the conflict ended with the peer's epoch, not because this node was right.
    *
    * @param undecided the peers in conflict with this node in this round, without a majority for either
    */

@@ -17,9 +17,9 @@ export interface ClockProfile {
   readonly jitterPermille: number;
   /** Average number of requests an hour to one source, over all of its addresses. */
   readonly budgetPerHour: number;
-  /** Most requests that can be saved up. */
+  /** Capacity of the token bucket, in requests. */
   readonly budgetBurst: number;
-  /** Part of the burst that is reserved for a start. While less is left, normal polling is slower, so that it is refilled. */
+  /** Part of the burst that is reserved for a start. Below it, normal polling slows down to refill it. */
   readonly budgetStartShare: number;
   /** Number of samples needed before the clock can be synchronised. */
   readonly samplesNeeded: number;
@@ -27,7 +27,7 @@ export interface ClockProfile {
   readonly addressesNeeded: number;
   /** Without a sample for this long the clock is in holdover. */
   readonly staleAfterNs: bigint;
-  /** A later response is ignored. */
+  /** Response timeout: a later response is ignored. */
   readonly windowNs: bigint;
   /** A longer round trip is refused even if authenticated, because an attacker may have delayed one direction. */
   readonly maxDelayNs: bigint;
@@ -35,21 +35,21 @@ export interface ClockProfile {
   readonly maxRootDistanceNs: bigint;
   /** UTC(NICT) is stratum 1 only; a leased line may end at an operator's stratum 2. */
   readonly maxStratum: number;
-  /** Whether a server may be its own reference. In a laboratory it is; anywhere else it has lost the one that it had. */
+  /** Whether a server may run on its own clock. That is normal in a laboratory; anywhere else it has lost its reference. */
   readonly mayFollowNothing: boolean;
   /** Assumed rate error of the oscillator until `coldForNs` have passed with `samplesNeeded` samples. */
   readonly rhoColdPpb: bigint;
   /** Smallest rate error that is ever assumed. */
   readonly rhoFloorPpb: bigint;
   readonly coldForNs: bigint;
-  /** An innovation below this is never suspicious. */
+  /** An innovation (a sample's distance from the prediction) below this is never suspicious. */
   readonly innovationFloorNs: bigint;
 }
 
 const publicNict: ClockProfile = {
   name: 'public-nict',
-  // NICT allows 20 requests an hour on average, and 16 s between two requests to the same server.
-  // The interval is longer than the budget allows. The rest is for following up doubtful samples.
+  // NICT allows 20 requests an hour on average, and 16 s between two requests to the same server. This interval leaves part of the budget
+  // for following up doubtful samples.
   pollNs: 240n * NS_PER_S,
   startPollNs: 16n * NS_PER_S,
   jitterPermille: 50,
@@ -140,9 +140,9 @@ export const tuning = {
   maxSamples: 64,
   /** Fewer points are not enough to fit a rate. */
   minRegressionSamples: 6,
-  /** Fewer points look like a curve by chance. */
+  /** Minimum samples for the curvature test: fewer points can look like a curve by chance. */
   minBendSamples: 8,
-  /** Fewer points do not show in which direction delay varies. */
+  /** Minimum samples to determine in which direction of the path the delay varies. */
   minDirectionSamples: 16,
   /** After this many samples in a row that are too slow for the gate, their delay is taken as the path's new normal delay. */
   slowToAdopt: 3,
@@ -152,7 +152,7 @@ export const tuning = {
   minSlewNs: NS_PER_S,
   /** Allowance for the wander of the oscillator between two fits, within the assumed rate error. */
   rhoWanderPpb: 1_000n,
-  /** No server's oscillator has a larger rate error. If one seems to, something else is wrong. */
+  /** Largest plausible rate error of a server's oscillator. A larger one means that something else is wrong. */
   maxRatePpb: 200_000,
   /**
    * Number of fits in a row with an impossible rate before the clock waits for an operator. Responses read late on a busy host
@@ -165,7 +165,7 @@ export const tuning = {
   maxReferenceAgeNs: (1n << 17n) * NS_PER_S,
   /** Smallest error of a sample: its time stamps are rounded, and taken by software. */
   minSampleErrorNs: NS_PER_US,
-  /** Samples this close to a leap second are not used, because NTP cannot name the instants around it. */
+  /** Samples this close to a leap second are not used, because NTP time stamps are ambiguous there. */
   leapGuardNs: 5n * NS_PER_S,
   /** Issuing stops this long before a midnight about which there is doubt. */
   leapDoubtNs: 3600n * NS_PER_S,
@@ -183,9 +183,8 @@ export const tuning = {
   /** How long an address is not asked after DENY or RSTR, or after most others have contradicted it. */
   denyBackOffNs: 24n * 3600n * NS_PER_S,
   /**
-   * Longest polling interval after RATE: seven or eight requests an hour, less than half of what NICT allows. With a much
-   * longer one, the bound of a cold oscillator would exceed `holdNs` between two responses, and the clock would ask for all the
-   * samples of a start each time.
+   * Longest polling interval after RATE: seven or eight requests an hour, less than half of what NICT allows. With a much longer one, a
+   * cold oscillator's bound would exceed `holdNs` between responses, and the clock would have to reacquire each time.
    */
   maxPollNs: 480n * NS_PER_S,
   /**

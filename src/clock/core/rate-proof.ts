@@ -1,8 +1,7 @@
 /**
- * The range of oscillator rates that the samples prove, whatever happened on their paths. The promised bound must not rest on a
- * fitted line: a path whose asymmetry changes bends it, and a few points lie on a line by chance. But two samples are two
- * intervals for TAI − mono, and they limit the average rate between them: it must lead from somewhere inside the one to
- * somewhere inside the other.
+ * Computes the range of oscillator rates that the samples prove, whatever happened on their paths. The guaranteed bound must not depend on
+ * a fitted line: changing path asymmetry bends it, and a few points can line up by chance. But two samples are two intervals for TAI −
+ * mono, and the average rate between them must lead from a point in the first to a point in the second.
  *
  * The narrowest interval of each period is kept. The older an interval is, the more tightly it limits the rate since.
  */

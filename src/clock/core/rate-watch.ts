@@ -1,15 +1,13 @@
 /**
- * Checks whether the oscillator keeps the rate that the bound assumes. The bound itself shows a broken assumption only when two
- * statements exclude each other, which takes an error of a whole round trip. But it may miss the truth from half a round trip
- * on.
+ * Checks whether the oscillator keeps the rate that the bound assumes. The bound itself reveals a broken assumption only when two intervals
+ * do not overlap, which takes an error of a whole round trip. But it can be wrong from half a round trip on.
  *
- * Therefore samples of one address are also compared with each other. The asymmetry of their path is unknown but constant, so
- * it cancels out. What remains is displacement by queueing: half of a round trip's excess over the shortest one. Such
- * statements are twice as sharp, so an error shows when it reaches half a round trip.
+ * So samples of one address are also compared with each other. Their path asymmetry is unknown but constant, and cancels out. Only queueing
+ * displaces them, by half of a round trip's excess over the shortest one. These intervals are twice as sharp, and reveal an error of half a
+ * round trip.
  *
- * They are extended at the same rate as the bound, so they show exactly the errors that the bound suffers from. This is no
- * proof, because a path may change its asymmetry and keep its round trip: one such sample is suspicious, two in a row disrupt
- * the clock.
+ * They are extended at the same rate as the bound, so they show exactly the bound's errors. This is not a proof, because a path may change
+ * its asymmetry and keep its round trip: one such sample is suspicious, and two in a row disrupt the clock.
  */
 
 import { boundAt, withRate, type Bound } from './bound.js';
@@ -19,10 +17,7 @@ import type { Sample } from './sample.js';
 const WARMING = 24;
 /** The shortest round trip is taken over this many samples, because a path may become longer for good. */
 const DELAYS = 64;
-/**
- * On a busy host even the shortest round trip over loopback is mostly scheduling delay. This part of the innovation floor
- * allows for it.
- */
+/** On a busy host even the shortest loopback round trip is mostly scheduling delay. The innovation floor divided by this allows for it. */
 const FLOOR_PART = 20n;
 
 /** The intersection of the samples of one address: a bound of TAI − mono plus an unknown constant. */
@@ -60,7 +55,7 @@ class RelativeBound {
     this.#known = withRate(known, at, bound.ratePpb, bound.rhoPpb);
   }
 
-  /** Earlier statements refer to another shortest round trip. Up to half of the difference may be a change of asymmetry. */
+  /** Widens an earlier interval when the shortest round trip has changed: up to half of the change may be asymmetry. */
   #widened(known: { lo: bigint; hi: bigint }, least: bigint): { lo: bigint; hi: bigint } {
     const change = least - this.#least;
     const half = (change < 0n ? 1n - change : change + 1n) / 2n;
@@ -72,7 +67,7 @@ export class RateWatch {
   readonly #addresses = new Map<string, RelativeBound>();
 
   /**
-   * Takes a sample. Returns false if it shows that the rate was not the one that `bound` assumes; it is then not used.
+   * Adds a sample. Returns false, and ignores the sample, if it shows that the rate was not the one that `bound` assumes.
    *
    * @param floorNs innovation that is never suspicious
    */
@@ -85,7 +80,7 @@ export class RateWatch {
     return known.take(sample, bound, floorNs);
   }
 
-  /** The bound assumes a new rate from its own instant on. */
+  /** Adopts the bound's new rate assumption from the bound's instant on. */
   assume(bound: Bound): void {
     for (const known of this.#addresses.values()) known.assume(bound);
   }

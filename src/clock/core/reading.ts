@@ -22,7 +22,7 @@ export interface Published {
   readonly state: ClockState;
   readonly epoch: number;
   readonly samples: number;
-  /** Null until the first sample of an epoch: nothing is known. */
+  /** Null until the first sample of an epoch. */
   readonly known: {
     readonly bound: Bound;
     readonly overlay: Overlay;
@@ -32,13 +32,13 @@ export interface Published {
   readonly unmonitored: boolean;
   readonly anomaly: ReferenceAnomaly;
   readonly peers: PeerVerdict;
-  /** Rounds since start in which a majority of the cluster agreed with this clock. */
+  /** Number of rounds since start in which a majority of the cluster agreed with this clock. */
   readonly peerRounds: number;
 }
 
 /**
- * After this time without a heartbeat the worker counts as stalled, and readings are in holdover at best. These are seven
- * missing heartbeats. Together with the interval of the check in the other thread (../stall-watch.ts) it is less than a second.
+ * After this time without a heartbeat (seven missed ones) the worker counts as stalled, and readings are in holdover at best. Together with
+ * the check interval in ../stall-monitor.ts it is less than a second.
  */
 export const WORKER_STALL_NS = 700_000_000n;
 
@@ -92,7 +92,7 @@ export function halfWidthOf(reading: { earliest: TaiNs; best: TaiNs; latest: Tai
 
 /**
  * @param heartbeat the worker's last heartbeat, monotonic
- * @param floor last time served in the same epoch, before which this one must not be; null if none
+ * @param floor the last time served in this epoch, a lower limit for the reading; null if none
  */
 export function readingAt(
   published: Published,
@@ -129,7 +129,7 @@ export function readingAt(
     leap: published.leap,
     unmonitored: published.unmonitored,
     anomaly: published.anomaly,
-    // A stalled worker receives nothing from its peers.
+    // A stalled worker hears nothing from its peers, so its last verdict is out of date.
     peers: stalled ? 'unknown' : published.peers,
     peerRounds: published.peerRounds,
   };

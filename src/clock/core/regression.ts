@@ -1,8 +1,7 @@
 /**
- * The best time: a weighted straight line through the recent samples (chrony's method, sourcestats.c and regress.c). The length
- * of the window adapts: as long as the residuals have fewer runs of equal sign than chance explains, or the samples follow a
- * curve, the line does not fit and the oldest sample is dropped. This estimate can afford statistics, because no promise rests
- * on it; the promised bound is in `bound.ts`.
+ * Estimates the best time with a weighted straight line through the recent samples (chrony's method, sourcestats.c and regress.c). The
+ * window adapts: the oldest sample is dropped while the residuals have too few runs of equal sign or follow a curve. Statistics are
+ * acceptable here, because the guaranteed bound (`bound.ts`) does not depend on this estimate.
  *
  * Floats are used on differences only: offsets relative to the newest sample, ages in seconds.
  */
@@ -13,7 +12,7 @@ import { sampleDistance, type Sample } from './sample.js';
 export interface Estimate {
   /** Instant of the newest sample used. */
   readonly mono: bigint;
-  /** TAI − mono there, nanoseconds. */
+  /** TAI − mono at `mono`, in nanoseconds. */
   readonly offset: bigint;
   /** Rate of TAI against mono minus one, parts per billion; 0 while `samples` is too small. */
   readonly ratePpb: number;
@@ -152,10 +151,7 @@ function median(sorted: readonly number[]): number {
 /** The direction in which delay varies: 1 for requests, −1 for responses, 0 for both. */
 type Lateness = -1 | 0 | 1;
 
-/**
- * Attributing all excess delay to one direction must reduce the samples' distance from a line to this part before it is
- * accepted.
- */
+/** A direction is accepted only if attributing all excess delay to it reduces the residuals to this fraction. */
 const CLEARLY_BETTER = 0.5;
 
 /**
@@ -174,7 +170,7 @@ function latenessOf(samples: readonly Sample[], newest: Sample): Lateness {
   return there < back ? 1 : -1;
 }
 
-/** Points, weighted by each sample's distance: one spread beyond the best sample counts a quarter. */
+/** Converts samples to points weighted by their distance: a sample one spread worse than the best has a quarter of its weight. */
 function toPoints(samples: readonly Sample[], newest: Sample, lateness: Lateness): Point[] {
   const distances = samples.map((sample) => Number(sampleDistance(sample)));
   const sorted = [...distances].sort((a, b) => a - b);

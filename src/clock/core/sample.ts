@@ -18,17 +18,17 @@ import type { Exchange, ExchangeTimes } from './verdict.js';
 export interface Sample {
   readonly m1: MonoNs;
   readonly m4: MonoNs;
-  /** Middle of m1 and m4: where the point estimate `theta` belongs. */
+  /** Midpoint of m1 and m4, to which the point estimate `theta` refers. */
   readonly mid: MonoNs;
-  /** TAI − mono at m4 is at least this. */
+  /** Lower limit of TAI − mono at m4. */
   readonly lo: bigint;
-  /** TAI − mono at m1 is at most this. */
+  /** Upper limit of TAI − mono at m1. */
   readonly hi: bigint;
   /** Point estimate of TAI − mono at `mid`. */
   readonly theta: bigint;
   /** Round trip, not negative. */
   readonly delay: bigint;
-  /** Error of server and time stamps that is part of `lo` and `hi`. */
+  /** The error of the server and the time stamps, already included in `lo` and `hi`. */
   readonly error: bigint;
   readonly leapIndicator: number;
   readonly stratum: number;

@@ -1,6 +1,6 @@
 /**
- * The time that this clock serves: what is known within the current epoch, whether it may be served, and what outlives epochs
- * and restarts. Every change of state goes through `step`, which emits the event and drops whatever ends with an epoch.
+ * Owns the served time: the tracker of the current epoch, the state that decides whether time may be served, and the data that outlives
+ * epochs and restarts. Every change of state goes through `step`, which emits the event and resets the tracker when an epoch ends.
  *
  * Invariant: the served time never goes back, and jumps only between epochs.
  */
@@ -47,10 +47,10 @@ export class Timekeeper {
   #driftPpb: number | null;
   #accepted = 0;
   #disruptedMono: MonoNs;
-  /** In the last round this clock's knowledge and a peer's promise contradicted each other. */
+  /** In the last round this clock's bound contradicted the bound that a peer serves. */
   inDoubt = false;
 
-  /** @param epochEnded called when an epoch ends: earlier statements cannot be compared with later ones */
+  /** @param epochEnded called when an epoch ends, after which earlier measurements cannot be compared with later ones */
   constructor(
     { profile, limits }: Pick<DisciplineConfig, 'profile' | 'limits'>,
     memory: TimeMemory,
@@ -63,7 +63,7 @@ export class Timekeeper {
     this.#epochEnded = epochEnded;
     this.#machine = {
       state: rememberedState(memory),
-      // Readings of an earlier run must not be compared with those of this one.
+      // Each run begins a new epoch, because its readings cannot be compared with those of an earlier run.
       epoch: memory.epoch + 1,
       disruptions: memory.disruptions,
       rateHeld: memory.rateHeld,
@@ -80,7 +80,7 @@ export class Timekeeper {
     return this.#now;
   }
 
-  /** The monotonic clock never goes back here, whatever an input says. */
+  /** Sets the current time. A monotonic instant earlier than the previous one is ignored. */
   advance({ mono, wallNs }: Moment): void {
     this.#now = { mono: mono >= this.#now.mono ? mono : this.#now.mono, wallNs };
   }
@@ -93,13 +93,13 @@ export class Timekeeper {
     return isServing(this.#machine.state);
   }
 
-  /** No time will be served before an operator's release. */
+  /** True if no time will be served until an operator releases the clock. */
   get waitsForOperator(): boolean {
     const { state, rateHeld, disputed } = this.#machine;
     return state === 'quarantined' || rateHeld || disputed || this.#highWater.waitsForRelease;
   }
 
-  /** What is known within this epoch. */
+  /** Bound, estimate and served time of the current epoch. */
   get tracker(): Tracker {
     return this.#tracker;
   }
@@ -135,7 +135,7 @@ export class Timekeeper {
     return this.#corrections.total(this.#now.mono);
   }
 
-  /** @param stopping nothing more is served after this */
+  /** @param stopping true if no more time will be served after this call */
   memory(stopping: boolean): TimeMemory {
     const { state, epoch, rateHeld, disputed, disruptions } = this.#machine;
     return {
@@ -153,7 +153,7 @@ export class Timekeeper {
 
   /** Takes a reference's sample that does not contradict the bound, with the new bound. */
   accept(sample: Sample, address: string, bound: Bound): void {
-    // This may begin a new epoch. The bound remains valid, since nothing contradicts it, and the served time starts anew.
+    // This step may begin a new epoch. The bound stays valid, since nothing contradicts it, and the served time starts anew.
     this.step({ kind: 'sample' }, '');
     this.#tracker.accept(sample, address, bound);
     this.#accepted++;
@@ -167,7 +167,7 @@ export class Timekeeper {
     this.#tracker.serve(this.#now.mono, this.isServing);
   }
 
-  /** The oscillator may be a different one now. */
+  /** Forgets the measured rate, because the oscillator may now be a different one. */
   forgetDrift(): void {
     this.#driftPpb = null;
   }
@@ -184,9 +184,9 @@ export class Timekeeper {
     const { machine, reason } = machineStep(before, event, this.limits);
     this.#machine = machine;
     if (reason === null) return;
-    // The event states the time as it was known when it happened, before the knowledge of this epoch is dropped.
+    // Take the event's time before the tracker of this epoch is dropped.
     const time = this.eventTime();
-    // Readers have served time since the mark was last updated.
+    // Readers have served time since the high-water mark was last raised.
     if (isServing(before.state)) this.#served();
     this.#countCorrection(isServing(before.state), machine.epoch !== before.epoch);
     if (machine.epoch !== before.epoch) {

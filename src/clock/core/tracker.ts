@@ -1,6 +1,6 @@
 /**
- * What is known about time within one epoch: the promised bound, the best line through the samples, and the served time. A new
- * epoch starts with a new tracker; only the drift is carried over.
+ * Tracks time within one epoch: the guaranteed bound, the line fitted to the samples, and the served time. A new epoch starts with a new
+ * tracker; only the drift is carried over.
  *
  * Invariant: a sample enters the bound only after `judgeSample` has found that it does not contradict any earlier one.
  */
@@ -24,8 +24,8 @@ export type SampleVerdict =
   | { readonly kind: 'suspect'; readonly offNs: bigint; readonly inARow: number };
 
 /**
- * `displaced`: only a large part of the drift that the oscillator may have within a polling interval explains the sample;
- * `late`: its delay is long enough to hide such a displacement.
+ * `displaced`: the sample is so far off that it would take much of a polling interval's possible drift to explain it. `late`: its delay is
+ * long enough to hide such a displacement.
  */
 export type Doubt = { readonly kind: 'displaced'; readonly offNs: bigint } | { readonly kind: 'late' };
 
@@ -50,7 +50,7 @@ function leavesLineBy(fit: Estimate, { rhoPpb }: Bound): bigint {
   return skewPpb > rhoPpb ? skewPpb : rhoPpb;
 }
 
-/** How far it may have departed since the newest sample on the line. */
+/** How far the oscillator may have drifted from the line since the line's newest sample. */
 function driftSince(fit: Estimate, sample: Sample, bound: Bound): bigint {
   return scaleUp(sample.m4 > fit.mono ? sample.m4 - fit.mono : 0n, leavesLineBy(fit, bound));
 }
@@ -130,7 +130,7 @@ export class Tracker {
     return { kind: 'fits', bound: joined };
   }
 
-  /** A doubt about an accepted sample that another sample would resolve; null if there is none. */
+  /** Whether an accepted sample is doubtful in a way that another sample would resolve; null if not. */
   doubtAbout(sample: Sample): Doubt | null {
     const fit = this.#fitted();
     if (this.#bound === null || fit === null) return null;
@@ -138,8 +138,7 @@ export class Tracker {
     const goodPart = scaleUp(pollNs, leavesLineBy(fit, this.#bound)) / 2n;
     const since = driftSince(fit, sample, this.#bound);
     const offNs = innovation(fit, sample);
-    // The distance between the line and its newest sample is not allowed for here: a small step looks like an oscillator that
-    // changed its rate.
+    // Make no allowance here for the newest sample's residual, because a small step looks like a change of rate.
     if (isSuspicious(fit, this.#window, sample, innovationFloorNs, since < goodPart ? since : goodPart))
       return { kind: 'displaced', offNs };
     // The largest step that the delay may hide.
@@ -162,7 +161,7 @@ export class Tracker {
     const previous = this.#fitted();
     if (previous !== null && isTooSlow(previous, this.#window, sample)) {
       this.#slowInARow++;
-      // Several in a row are no outliers: the path has changed, and this is its new normal delay.
+      // Several slow samples in a row are not outliers: the path has changed, and this is its new normal delay.
       if (this.#slowInARow < tuning.slowToAdopt)
         return { kind: 'learned', driftPpb: null, skewPpb: Infinity };
     } else {
@@ -172,7 +171,7 @@ export class Tracker {
     const fit = estimate(this.#window, this.#driftPpb, Number(this.#profile.rhoColdPpb));
     if (this.#rateIsAbsurd(fit, previous)) {
       this.#absurdInARow++;
-      // A growing queue on the path bends the line as much, and is no reason to wait for an operator.
+      // A growing queue on the path can bend the line just as much, and must not make the clock wait for an operator.
       if (
         this.#absurdInARow >= tuning.absurdToHold &&
         !delaysExplain(this.#window, BigInt(tuning.maxRatePpb))

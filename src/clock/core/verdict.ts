@@ -1,8 +1,8 @@
 /**
- * Judges a response. Every test is a named boolean, all are computed, and the first one that failed is the recorded reason.
+ * Validates an NTP response. Every test is a named boolean, all are computed, and the first that failed is recorded as the reason.
  *
- * The order matters. A packet that an off-path attacker can forge must have no effect, so origin and authentication are tested
- * before kiss codes. Kiss codes come before everything about time (RFC 5905 §7.4, §8).
+ * The order matters. A packet that an off-path attacker can forge must have no effect, so origin and authentication are tested before kiss
+ * codes. Kiss codes come before all tests of the time (RFC 5905 §7.4, §8).
  */
 
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
@@ -19,7 +19,7 @@ import {
 import { tuning, type ClockProfile } from './profile.js';
 import { followsNothing, isSmeared } from './packets/refid-marks.js';
 
-/** All tests, in the order in which the first failure is named. */
+/** All tests. The first one in this order that fails is reported. */
 export const packetTests = [
   'wellFormed',
   'originMatches',
@@ -79,10 +79,10 @@ export type Judgement =
 
 const rejectedAll = Object.fromEntries(packetTests.map((name) => [name, false])) as unknown as PacketVerdict;
 
-/** Kiss codes by which a server says that it does not know the time yet, and asks for nothing. */
+/** Kiss codes that only say that the server is not synchronised yet, and require no back-off. */
 const notYetSynchronised: readonly string[] = ['INIT', 'STEP'];
 
-/** Stratum 0 alone is no kiss: an unsynchronised server has it, too, without any code. */
+/** Stratum 0 alone is not a kiss-o'-death: an unsynchronised server sends it too, without a code. */
 function isKiss({ stratum, refid }: NtpPacket): boolean {
   const code = refidText(refid);
   return stratum === 0 && /^[A-Z][A-Z0-9]{2,3}$/.test(code) && !notYetSynchronised.includes(code);
@@ -128,7 +128,7 @@ export interface JudgeLimits {
   readonly profile: ClockProfile;
   /** Expected refid letters of the source, or null if any will do. */
   readonly refid: string | null;
-  /** Whether a POSIX instant (ns) lies within the guard of a leap second. */
+  /** Whether a POSIX instant (ns) lies within the guard interval around a leap second. */
   readonly nearLeap: (posixNs: bigint) => boolean;
 }
 

@@ -20,7 +20,7 @@ export function seal(
   return aessiv(key, associated, nonce).encrypt(plaintext);
 }
 
-/** The plaintext, or null for anything that this key did not seal. */
+/** The plaintext, or null if the ciphertext is not authentic under this key. */
 export function open(
   key: Uint8Array,
   nonce: Uint8Array,

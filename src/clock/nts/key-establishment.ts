@@ -41,7 +41,7 @@ export interface Establishment {
    * (RFC 8915 §4.1.7): the other servers of its name may have keys of their own.
    */
   readonly host: string;
-  /** The address that gave the keys. */
+  /** The address with which the keys were established. */
   readonly establishedWith: string;
   readonly port: number;
 }
@@ -77,7 +77,7 @@ function conclude(socket: TLSSocket, answer: Uint8Array, address: string): Estab
   };
 }
 
-/** Takes five seconds at most. */
+/** Establishes keys with one address, within five seconds. */
 function establishAt({ server, port, ca }: NtsServer, address: string): Promise<EstablishmentResult> {
   return new Promise((resolve) => {
     const socket = connect({
@@ -119,8 +119,8 @@ const addressesOf = async (name: string): Promise<readonly string[]> =>
 /**
  * Establishes keys with the first address of the server that grants them. Never rejects: a failure is a result with a message.
  *
- * @param turn number of earlier attempts: each begins with the next address, because keys do not help if the NTP server beside
- * them does not answer
+ * @param attempt number of earlier attempts. Each starts at the next address, because keys are useless if the NTP server at their address
+ * does not answer
  */
 export async function establishKeys(
   server: NtsServer,

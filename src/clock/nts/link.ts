@@ -1,7 +1,6 @@
 /**
- * The link to a monitor with NTS. Keys come first; key establishment also names the NTP server. Keys and cookies belong to one
- * server, so one address is asked with them. Without keys the source has no address, so that its polling budget is not spent in
- * vain.
+ * The link to a monitor that uses NTS. Key establishment comes first and names the NTP server. Keys and cookies belong to one server, so
+ * only one address is polled. Without keys the source has no address, so that no polling budget is wasted.
  */
 
 import type { ClockProfile } from '../core/profile.js';

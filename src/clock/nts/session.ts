@@ -44,7 +44,7 @@ export class NtsSession {
     return this.#cookies.length;
   }
 
-  /** A request can be sent. */
+  /** True if there are keys and a cookie for a request. */
   get ready(): boolean {
     return this.#keys !== null && this.#cookies.length > 0;
   }
@@ -73,7 +73,7 @@ export class NtsSession {
     return !this.ready;
   }
 
-  /** Takes one cookie. Call only while `ready`. */
+  /** Protects a request, using up one cookie. Call only while `ready`. */
   readonly protect: Protect = (request): ProtectedQuestion => {
     const keys = this.#keys;
     const cookie = this.#cookies.shift();

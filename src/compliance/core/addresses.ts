@@ -1,4 +1,4 @@
-/** What a host name or an IP address says by itself about who can reach it, and whose it is. */
+/** Classifies host names and IP addresses by their text alone: loopback, public, or belonging to NICT. */
 
 const plain = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/g, '');
 

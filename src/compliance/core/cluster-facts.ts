@@ -1,4 +1,7 @@
-/** What the table needs of the replicated state. No more than a node tells over gRPC, so that a copy and a running cluster give the same. */
+/**
+ * The replicated state that the compliance table needs. It is limited to what a node serves over gRPC, so that a copied data directory and
+ * a running cluster give the same table.
+ */
 
 import type { Authority } from '../../authority/api.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
@@ -13,7 +16,7 @@ export interface ClusterFacts {
   readonly version: number;
   /** Those in force. */
   readonly members: readonly MemberFacts[];
-  /** Lengths in ns. */
+  /** Durations are in ns. */
   readonly policy: {
     readonly version: number;
     readonly sourceName: string;
@@ -29,7 +32,7 @@ export interface ClusterFacts {
   };
   readonly people: readonly PersonFacts[];
   readonly devices: readonly DeviceFacts[];
-  /** Those that have contacts, or have acknowledged a notice. */
+  /** The subscribers that have contacts or have acknowledged a notice. */
   readonly subscribers: readonly SubscriberFacts[];
   readonly entries: readonly EntryFacts[];
 }
@@ -45,7 +48,7 @@ export interface PersonFacts {
   readonly name: string;
   readonly role: string;
   readonly suspended: boolean;
-  /** Whose person it is; empty for one of the TAA. */
+  /** The subscriber that the person belongs to; empty for TAA staff. */
   readonly subscriber: string;
 }
 
@@ -53,9 +56,9 @@ export interface DeviceFacts {
   readonly id: string;
   readonly subscriber: string;
   readonly stopped: boolean;
-  /** Since a recovery, until people release it. */
+  /** True from a recovery until people release the device. */
   readonly held: boolean;
-  /** Of its audits. Unit: ns. */
+  /** The limit and lease of the device's audit policy. Unit: ns. */
   readonly limit: bigint;
   readonly lease: bigint;
 }
@@ -69,15 +72,15 @@ export interface SubscriberFacts {
 }
 
 export interface EntryFacts extends Entry {
-  /** For each of its documents. */
+  /** For each document, whether it was erased. */
   readonly erased: readonly boolean[];
-  /** For each of its documents, in bytes; 0 where that is not known. */
+  /** The size of each document in bytes; 0 if unknown. */
   readonly sizes: readonly number[];
   /** See `withFilingDays`; the table adds it from the log. */
   readonly filed?: Day | null;
 }
 
-/** @param sizeOf a document, in bytes; 0 if that is not known */
+/** @param sizeOf returns a document's size in bytes, or 0 if unknown */
 export function factsOf(
   authority: Authority,
   laboratory: boolean,
@@ -131,7 +134,7 @@ export function factsOf(
   };
 }
 
-/** Of the devices, sorted. */
+/** The subscribers that own a device, sorted. */
 export const subscribersOf = ({ devices }: ClusterFacts): readonly string[] =>
   [...new Set(devices.map(({ subscriber }) => subscriber))].sort();
 

@@ -1,6 +1,6 @@
 /**
- * The steps of the register's entries, read from the log. The state holds only what an entry says now; who signed it, when its
- * documents were filed and how each attempt of a drill ended are in the records.
+ * Reconstructs the history of each register entry from the log. The state holds only an entry's current content; its signers, filing dates
+ * and drill outcomes are in the records.
  */
 
 import { hexOf } from '../../base/bytes.js';
@@ -12,16 +12,16 @@ import type { Past, PastRecord } from './past.js';
 import { DAY_S } from '../../time/types.js';
 
 interface Signatures {
-  /** Who proposed it, and then who approved it. Empty for an incident that began by itself. */
+  /** The proposer, followed by the approvers. Empty for an automatically opened incident. */
   readonly signers: readonly string[];
   /** The leaves of the approvals. */
   readonly approvals: readonly number[];
 }
 
 export interface Step extends Pick<PastRecord, 'leaf' | 'time'>, Signatures {
-  /** The stage that the entry has after it. */
+  /** The entry's stage after this step. */
   readonly stage: string;
-  /** What it sets. */
+  /** The fields that this step sets. */
   readonly fields: Partial<EntryFields>;
   readonly closing?: { readonly outcome: Outcome; readonly reason: string };
 }
@@ -29,7 +29,7 @@ export interface Step extends Pick<PastRecord, 'leaf' | 'time'>, Signatures {
 export interface EntryHistory {
   readonly number: number;
   readonly kind: EntryKind;
-  /** Of an incident that began by itself: why, and the record of what happened. */
+  /** For an automatically opened incident: the cause code and the leaf of the triggering record. */
   readonly cause?: { readonly code: string; readonly leaf: number };
   /** Oldest first; the first one opened it. */
   readonly steps: readonly [Step, ...Step[]];
@@ -38,7 +38,7 @@ export interface EntryHistory {
 /** By the number of the entry. */
 export type Histories = ReadonlyMap<number, EntryHistory>;
 
-/** Of each type of record: two for each entry that the state can hold. An entry that is older counts as declared by one person. */
+/** Records read per type: twice the number of entries that the state can hold. An older entry counts as declared by one person. */
 const RECORDS = 8_192;
 
 /** @returns a function that says who signed the record of an order */
@@ -108,7 +108,7 @@ function changeBy({ fields, reader }: PastRecord, stage: string): Pick<Step, 'st
 
 export const lastStepOf = ({ steps }: EntryHistory): Step => steps.at(-1) ?? steps[0];
 
-/** What the entry says after all its steps. */
+/** The entry's fields after all its steps. */
 export const fieldsOf = ({ steps }: EntryHistory): Partial<EntryFields> =>
   steps.reduce<Partial<EntryFields>>((all, { fields }) => ({ ...all, ...fields }), {});
 
@@ -117,8 +117,8 @@ export const dayOf = (time: PosixSeconds): Day => Math.floor(time / DAY_S);
 type Filed = Pick<EntryFacts, 'number' | 'kind' | 'sites' | 'documents' | 'erased'>;
 
 /**
- * Adds to each entry the day on which its newest document was first filed, for that kind and those sites. Neither a new date nor a new
- * entry makes an old file young. The TAA policy is renewed without a new file, by a review that takes the signatures of a permission.
+ * Adds to each entry the day on which its newest document was first filed for that kind and those sites, so that refiling or redating an
+ * old file does not renew it. The TAA policy is the exception: a review, signed like a permission, renews it.
  */
 export function withFilingDays<T extends Filed>(
   entries: readonly T[],
@@ -148,8 +148,8 @@ export function withFilingDays<T extends Filed>(
 }
 
 /**
- * The state forgets a closed entry after a year, but a key ceremony counts for as long as its keys are in use. Nodes give the documents
- * of a forgotten entry only to the team.
+ * Rebuilds the key ceremonies that the state has dropped a year after closing, because a ceremony counts as long as its keys are in use.
+ * Nodes serve the documents of such entries only to the team.
  */
 export function forgottenCeremonies(
   entries: readonly EntryFacts[],

@@ -1,4 +1,4 @@
-/** What a check looks at, and what it says. */
+/** The input of a compliance check (CheckContext), its output (Finding), and helpers for writing findings. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
 import type { EntryKind } from '../../register/kinds.js';
@@ -38,19 +38,19 @@ export const basisWords: Readonly<Record<Basis, { readonly name: Words; readonly
 
 export interface Finding {
   readonly colour: Colour;
-  /** Null: the whole TAA. */
+  /** Null if the finding concerns the whole TAA. */
   readonly site: string | null;
   readonly says: Words;
   /** The kind of its evidence; null if it has none. */
   readonly basis: Basis | null;
-  /** The people whose word it is; empty for what was observed. */
+  /** The people who vouch for the finding; empty if it was observed. */
   readonly signers: readonly string[];
   /** Its evidence: leaves of the log, and numbers of entries of the register. */
   readonly records: readonly number[];
   readonly entries: readonly number[];
-  /** Command lines that mend it, with capitals for what only people know. None: no command does. */
+  /** Command lines that fix the problem, with placeholders in capitals. Empty if no command does. */
   readonly remedy: readonly string[];
-  /** The paper that is missing, if that is all: such can be imported together. */
+  /** Set if the only problem is a missing paper. Missing papers can be imported together. */
   readonly paper?: Wanted;
 }
 
@@ -65,16 +65,16 @@ export interface Scene {
   readonly facts: ClusterFacts;
   readonly past: Past;
   readonly histories: Histories;
-  /** By the hexadecimal hash of a document, the kinds of entries for which it stands. */
+  /** Maps a document's hexadecimal hash to the entry kinds that use it. */
   readonly kindsByDocument: ReadonlyMap<string, ReadonlySet<EntryKind>>;
-  /** Time of the last record: nobody's clock decides a colour. */
+  /** The time of the last record, so that no local clock affects the result. */
   readonly now: PosixSeconds;
 }
 
 export type Check = (scene: Scene) => readonly Finding[];
 
 interface More {
-  /** By default, records are observations. */
+  /** Defaults to `observed` if there are records. */
   readonly basis?: Basis;
   readonly signers?: readonly string[];
   readonly site?: string | null;
@@ -97,13 +97,13 @@ export function finding(colour: Colour, en: string, ja: string, more: More = {})
   };
 }
 
-/** For a finding that rests on what people say. */
+/** The evidence kind and signers of a finding that rests on people's declarations. */
 export const signedBy = (signers: readonly string[]): Required<Pick<More, 'basis' | 'signers'>> => ({
   basis: signers.length > 1 ? 'signed' : 'declared',
   signers,
 });
 
-/** A row is as well shown as its weakest evidence. */
+/** The weakest kind of evidence among the findings, which determines that of their row. */
 export const weakestOf = (findings: readonly Pick<Finding, 'basis'>[]): Basis | null =>
   bases.findLast((basis) => findings.some((one) => one.basis === basis)) ?? null;
 
@@ -114,7 +114,7 @@ export const red = (en: string, ja: string, more: More): Finding => finding('red
 export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
   colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
 
-/** A check of every member: what it finds is said of that node, at its site. */
+/** Runs a check for every member, and labels each finding with that node and its site. */
 export const ofEachNode =
   (check: (scene: Scene, member: MemberFacts) => readonly Finding[]): Check =>
   (scene) =>
@@ -159,12 +159,12 @@ export const dayText = (day: number): string => dateOf(day * DAY_S);
 
 export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
 
-/** So many things are named in one sentence, or shown as its evidence. */
+/** The most items that one finding names or cites as evidence. */
 export const FEW = 5;
 
 export const someOf = (names: readonly string[]): string =>
   names.slice(0, FEW).join(', ') + (names.length > FEW ? ` … (${names.length})` : '');
 
-/** A name in a command line stays one word, whatever is in it. */
+/** Quotes a name for the shell where necessary. */
 export const word = (text: string): string =>
   /^[\p{L}\p{N}._:@/-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,8 +1,9 @@
 /**
- * The list of the files of an export. A hash says that a file has changed; two sums beside it say where, if it was one byte: their
- * differences are the change, and the change times its place. The hash confirms what they suggest, so they need not be hard to forge.
+ * The manifest of a compliance export. A hash detects a changed file, and two checksums locate the change if it is a single byte: the sum
+ * differs by the change, and the weighted sum by the change times its position. The hash confirms the result, so the checksums need not
+ * resist forgery.
  *
- * A line is `SHA-256 length sum weighted-sum path`. The last one, without a path, is about all before it.
+ * Each line is `SHA-256 length sum weighted-sum path`. The last line has no path and covers all the lines before it.
  */
 
 import { bytesOf, concat, hexOf } from '../../base/bytes.js';
@@ -24,14 +25,14 @@ function sumsOf(bytes: Uint8Array): readonly [sum: number, weighted: number] {
   return [sum, weighted];
 }
 
-/** What its line says of a file, without the path. */
+/** A file's manifest line, without the path. */
 export const summaryOf = (bytes: Uint8Array): string =>
   [
     hexOf(sha256(bytes)),
     ...[bytes.length, ...sumsOf(bytes)].map((n) => n.toString(16).padStart(10, '0')),
   ].join(' ');
 
-/** @param summaries by path; none has a line end in it */
+/** @param summaries keyed by path; no path may contain a line break */
 export function encodeManifest(summaries: ReadonlyMap<string, string>): Uint8Array {
   const lines = bytesOf([...summaries].map(([path, summary]) => `${summary} ${path}\n`).join(''));
   return concat([lines, bytesOf(`${summaryOf(lines)}\n`)]);
@@ -59,7 +60,7 @@ const byteAt = (bytes: Uint8Array, at: number, was: number): Change => ({
 
 export const lengthIn = (summary: string): number => parseInt(LINE.exec(summary)?.[2] ?? '', 16);
 
-/** Null: it is as the summary says. */
+/** Returns null if the bytes match the summary. */
 export function changeIn(bytes: Uint8Array, summary: string): Change | null {
   if (summaryOf(bytes) === summary) return null;
   const [, hash, ...numbers] = LINE.exec(summary) ?? [];

@@ -15,7 +15,7 @@ export const DIAGRAM = 'diagram.svg';
 
 interface ExportedDocument {
   readonly name: string;
-  /** Null: it was erased, or is not for examiners. */
+  /** Null if the document was erased or is not for examiners. */
   readonly path: string | null;
   /** In bytes; 0 if it is not known. */
   readonly size: number;
@@ -29,7 +29,7 @@ export interface ExportedEntry {
   readonly documents: readonly ExportedDocument[];
 }
 
-/** By their numbers. */
+/** Keyed by entry number. */
 export type Entries = ReadonlyMap<number, ExportedEntry>;
 
 const words = {

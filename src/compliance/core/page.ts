@@ -1,4 +1,4 @@
-/** The index page of an export: nothing is loaded, nothing runs, and every text stays text. */
+/** Renders the index page of a compliance export: no external resources, no scripts, and all text escaped. */
 
 import { posixLabel } from '../../base/calendar.js';
 import { colours as inks } from '../../report/rendering/colours.js';
@@ -64,7 +64,7 @@ const words = {
   },
 } as const;
 
-/** They differ in shape, too: pages are printed in grey. */
+/** Each colour also has a symbol, because pages may be printed in greyscale. */
 const signs: Readonly<Record<Colour, string>> = { green: '○', amber: '△', red: '×' };
 
 const style = `

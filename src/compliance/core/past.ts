@@ -1,6 +1,6 @@
 /**
- * The log as checks see it: they ask for the newest records of some kind, and never wait. A question without an answer gives nothing and
- * is noted; whoever can read the log answers those, and has the table made again (../gather.ts).
+ * Synchronous access to the log for compliance checks. A query that has no cached answer returns nothing and is noted; ../gather.ts then
+ * answers the noted queries and evaluates the table again.
  */
 
 import type { PosixSeconds } from '../../base/calendar.js';
@@ -14,11 +14,11 @@ import { strictFieldsOf, type StrictRecord } from '../../authority/records/index
 
 export interface Question {
   readonly filter: RecordFilter & { readonly type?: RecordType };
-  /** So many of the newest. */
+  /** The maximum number of records, counted from the newest. */
   readonly limit: number;
-  /** None before this leaf. */
+  /** The first leaf to consider. */
   readonly start: number;
-  /** So many of the oldest instead. */
+  /** Counts `limit` from the oldest record instead. */
   readonly oldest?: boolean;
 }
 
@@ -35,12 +35,12 @@ export interface PastRecord {
   readonly reader: CborReader;
 }
 
-/** Days are compared here: a leap second that this program does not know of changes nothing. */
+/** Converts TAI ns to POSIX seconds. Checks compare days, so a leap second missing from the built-in table does not matter. */
 export const secondsOf = (tai: bigint): PosixSeconds =>
   Number(posixNsFromTai(taiNs(tai), builtinLeapTable) / NS_PER_S);
 
 const FEW_RECORDS = 4;
-/** Records for each device that make a round, with some to spare. */
+/** Records per device in one round of audits, with a margin. */
 const ROUND = 1.25;
 
 const keyOf = ({ filter: { type, node, device, person }, limit, start, oldest }: Question): string =>
@@ -55,7 +55,7 @@ export class Past {
     return this.#ask({ filter, limit, start });
   }
 
-  /** The oldest of the first `most` from a leaf on that is meant. It is nearly always among the first few. */
+  /** The oldest match among the first `most` records from leaf `start`. A small query is tried first, as it nearly always suffices. */
   firstWhere(
     filter: Question['filter'],
     start: number,
@@ -77,7 +77,7 @@ export class Past {
     return this.records(filter, 1)[0];
   }
 
-  /** The newest of the last `most` that is meant. It is nearly always among the last few, and each may lie far from the next. */
+  /** The newest match among the last `most` records. A small query is tried first: it nearly always suffices, and records may be sparse. */
   newestWhere(
     filter: Question['filter'],
     most: number,
@@ -89,7 +89,7 @@ export class Past {
     );
   }
 
-  /** As `newest`, for so many devices. They take turns, so that one question for the last round answers for nearly all. */
+  /** Like `newest`, per device. Devices are audited in turn, so one query for the last round covers nearly all of them. */
   newestOfEach(type: RecordType, devices: number): (device: string) => PastRecord | undefined {
     const limit = Math.ceil(devices * ROUND);
     const round = this.records({ type }, limit);

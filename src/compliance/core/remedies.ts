@@ -1,26 +1,26 @@
-/** Commands that several findings print, and the order in which remedies have to be followed. Capitals stand for what only people know. */
+/** Remedy commands shared by several findings, and the order in which to run them. Words in capitals are placeholders. */
 
 import { entryKinds, stagesOf, type EntryKind } from '../../register/kinds.js';
 import { word, type Wanted } from './finding.js';
 
 export const REPORT_NOW = 'sudo systemctl reload taad';
-/** After a change in taad.yaml. */
+/** Needed after a change to taad.yaml. */
 export const RESTART = 'sudo systemctl restart taad';
 export const ADD_NODE = 'taactl node add MEMBER_FILE --address HOST:PORT';
 export const REGISTER_ADMIN = 'taactl person register ADMIN_CERTIFICATE';
 export const BACKUP = 'sudo -u taad taad backup --config /etc/taad/taad.yaml --to BACKUP_DIR';
 export const EXPORT_POLICY = 'taactl practice export --out WEB_DIR';
 
-/** It has no steps: it is there, or not. */
+/** A paper is an entry kind with a single stage. */
 export const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1;
 
-/** Work that one person's word does not show. Closing its entry takes the signatures of a permission. */
+/** Work that one person's declaration cannot prove. Closing its entry takes as many signatures as a permission. */
 export const needsSeveral = (kind: EntryKind): boolean =>
   kind === 'business-audit' || kind === 'key-ceremony' || kind === 'key-destruction';
 
 export const closing = (number: string | number): string => `taactl register close ${number} --reason TEXT`;
 
-/** The commands that take an entry of work from one stage to the end. */
+/** The commands that take a work entry from `stage` to completion. */
 export function completing(kind: EntryKind, number: string | number, stage: string): readonly string[] {
   const stages = stagesOf(kind);
   const steps = stages
@@ -32,7 +32,7 @@ export function completing(kind: EntryKind, number: string | number, stage: stri
   return needsSeveral(kind) ? [...steps, closing(number)] : steps;
 }
 
-/** The commands that open such an entry, and take it to its end. */
+/** The commands that open a required entry and complete it. */
 export function opening({
   kind,
   site = null,
@@ -56,9 +56,9 @@ export function opening({
 }
 
 /**
- * What a later group needs, an earlier one provides: contacts exist before anything sends a notice, keys are encrypted before a backup
- * copies them, a drill restores that backup, entries are closed once the policy asks for two signatures, and the TAA policy states the
- * values that all the others have set. The empty text stands for every other remedy.
+ * Remedies in dependency order: contacts exist before any notice is sent, keys are encrypted before a backup copies them, a drill restores
+ * that backup, entries are closed once the policy requires two signatures, and the TAA policy states the values set by all the others. The
+ * empty string stands for every other remedy.
  */
 const ORDER = [
   'taactl node raise-version',
@@ -73,7 +73,7 @@ const ORDER = [
   'taactl practice',
 ];
 
-/** Where a remedy stands in that order. What no command mends comes last. */
+/** A remedy's position in ORDER. Findings without a command come last. */
 export function rankOf(remedy: readonly string[]): number {
   if (remedy.length === 0) return ORDER.length;
   const rank = ORDER.findLastIndex((start) => start !== '' && remedy.some((line) => line.startsWith(start)));

@@ -1,17 +1,17 @@
-/** Criteria as data: another scheme is one more file in ./schemes. */
+/** Types that describe accreditation criteria as data. Each scheme is one file in ./schemes. */
 
 import type { EntryKind } from '../../register/kinds.js';
 import type { CheckName } from './checks/index.js';
 import type { Words } from './finding.js';
 
-/** What the software does about a criterion. It files what is a matter of people and buildings. */
+/** The software's role in meeting a criterion. For matters of people and buildings it only files documents (`files` in Row). */
 export type Part = 'enforces' | 'performs' | 'proves';
 
-/** A row in which the software has a part cannot be written without a check, so no document alone turns it green. */
+/** One criterion. If the software has a role in it, the type requires a check, so that documents alone cannot turn it green. */
 export type Row = {
   readonly id: string;
   readonly title: Words;
-  /** What the register must have for it. */
+  /** The register entries that the criterion requires. */
   readonly entries: readonly { readonly kind: EntryKind; readonly stage?: string }[];
 } & (
   | { readonly software: 'files'; readonly checks: readonly CheckName[] }

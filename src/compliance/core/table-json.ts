@@ -1,4 +1,4 @@
-/** The table for programs: what `taactl compliance status -o json` prints, and an export holds. */
+/** The compliance table as JSON, for `taactl compliance status -o json` and for exports. */
 
 import { posixLabel } from '../../base/calendar.js';
 import { colourAt, countOf, greenBy, rowsOf, type Table } from './table.js';

@@ -1,4 +1,4 @@
-/** The table of a scheme, row × site: a function of the replicated state and of the log, and of nothing else. */
+/** Evaluates a scheme into the compliance table (row × site), as a pure function of the replicated state and the log. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
 import { kindsByDocument } from '../../register/doubtful-files.js';
@@ -27,12 +27,12 @@ export interface Table {
   readonly title: Words;
   readonly cluster: string;
   readonly laboratory: boolean;
-  /** Of the last record, and how many there are. The time is 0 until the first clock has synchronised. */
+  /** The time of the last record (0 until a clock has synchronised), and the number of records. */
   readonly time: PosixSeconds;
   readonly size: number;
   readonly sites: readonly string[];
   readonly sections: readonly { readonly title: Words; readonly rows: readonly JudgedRow[] }[];
-  /** What it was judged from, for the examiner's pages. */
+  /** The inputs of the evaluation, for the examiner's pages. */
   readonly scene: Omit<Scene, 'past'>;
   readonly reports: readonly Reported[];
 }
@@ -46,7 +46,10 @@ export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
   readonly findings: readonly Finding[];
 }
 
-/** Only valid if it leaves no question of `past` unanswered. @throws CborError for a record that is not as its type says */
+/**
+ * The result is valid only if `past` has no unanswered queries afterwards.
+ * @throws CborError for a record that does not match its type
+ */
 export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table {
   const last = past.newest({});
   const now = Math.max(0, last?.time ?? 0);
@@ -73,11 +76,11 @@ export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table 
   };
 }
 
-/** By then the report on its last month is through. */
+/** How long a device must be stopped to count as retired. By then the report on its last month is complete. */
 const RETIRED_AFTER = 90 * DAY_S;
 const STOPS = 256;
 
-/** A device that was measured stays registered for ever. One that is stopped for long has left, and is owed no drill and no contract. */
+/** Leaves out retired devices, which need no drill or contract. A device that was ever measured stays registered for ever. */
 function inService({
   facts: { devices },
   past,
@@ -86,13 +89,13 @@ function inService({
   if (!devices.some(({ stopped }) => stopped)) return devices;
   const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
   const lately = new Set(recent.map(({ fields }) => fields('measurement').device));
-  // With so many there may be more.
+  // If the query hit its limit, recent stops may be missing, so all devices are kept.
   return recent.length === STOPS
     ? devices
     : devices.filter(({ id, stopped, held }) => !stopped || held || lately.has(id));
 }
 
-/** In which order somebody lists them must not show in the table. */
+/** Sorts by id, so that the table does not depend on the order of the input. */
 const byId = <T extends { readonly id: string }>(items: readonly T[]): readonly T[] =>
   items.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
@@ -112,7 +115,7 @@ function rowJudge(scene: Scene): (row: Row) => JudgedRow {
           : once(`${kind} ${stage}`, () => entryFindings(scene, kind, stage)),
       ),
     ];
-    // Several checks may miss the same thing.
+    // Several checks may report the same finding.
     const findings = [...new Map(all.map((found) => [identityOf(found), found])).values()];
     const colour = worstOf(findings);
     return { id, title, software, colour, basis: colour === 'red' ? null : weakestOf(findings), findings };
@@ -123,7 +126,10 @@ const identityOf = ({ site, says, entries }: Finding): string => JSON.stringify(
 
 export const rowsOf = ({ sections }: Table): readonly JudgedRow[] => sections.flatMap(({ rows }) => rows);
 
-/** @param site null: the whole TAA @returns null where the row asks nothing of it */
+/**
+ * @param site null for the whole TAA
+ * @returns null if the row has no finding for that site
+ */
 export function colourAt({ findings }: JudgedRow, site: string | null): Colour | null {
   const here = findings.filter((found) => found.site === site);
   return here.length === 0 ? null : worstOf(here);
@@ -138,11 +144,11 @@ export const greenBy = (table: Table, basis: Basis): number =>
 
 export interface Task {
   readonly finding: Finding;
-  /** Those that it keeps from being green. */
+  /** The ids of the rows that this finding keeps from being green. */
   readonly rows: readonly string[];
 }
 
-/** Each thing that is not green once, in the order in which it has to be done. Those with the same remedy stand together. */
+/** The distinct findings that are not green, in the order in which to fix them, grouped by remedy. */
 export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
   const tasks = new Map<string, Task>();
   for (const { id, findings } of rows)

@@ -1,11 +1,12 @@
-/** Questions to the console's server. */
+/** The browser's client for the console's API. */
 
 import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../view/api.js';
 import { address } from '../view/html.js';
 
 /**
- * Moves the token out of the address, where it would be seen and copied. Unlike a cookie, this storage belongs to one port and one tab.
- * @returns whether there was one
+ * Moves the token from the URL, where it could be seen and copied, to session storage. Unlike a cookie, that storage is limited to one port
+ * and one tab.
+ * @returns whether the URL had a token
  */
 export function takeToken(): boolean {
   const given = new URLSearchParams(location.hash.slice(1));

@@ -1,4 +1,4 @@
-/** Keeps a page up to date, and says so when it is not. */
+/** Refreshes a page periodically, and shows a banner when its data is stale. */
 
 import { failureOf, type Failure } from '../view/api.js';
 import { labelOfMs, timeText } from '../view/format.js';
@@ -13,7 +13,7 @@ import { render } from './render.js';
 
 const RETRY_MS = 3_000;
 
-/** Whoever reads slowly, or has the page read aloud, needs it to stand still. */
+/** Pauses automatic refreshes, for people who read slowly or use a screen reader. */
 export const pausing = {
   isOn: false,
   toggle(): void {
@@ -27,7 +27,7 @@ export interface Loading<Value> {
   readonly view: (value: Value) => Child;
   readonly everyMs: number | null;
   readonly language: Language;
-  /** The end of the visit. */
+  /** Aborted when the user leaves the page. */
   readonly signal: AbortSignal;
 }
 
@@ -50,7 +50,7 @@ export function keepLive<Value>({ load, view, everyMs, language, signal }: Loadi
     places.main.ariaBusy = 'false';
     const pause = failure?.kind === 'unreachable' ? RETRY_MS : everyMs;
     const isOver = failure?.kind === 'closed' || failure?.kind === 'stranger';
-    // Whoever listens at the port of a closed console next is not to be sent anything.
+    // Polling ends once the console has closed, so that nothing is sent to the next program that listens on its port.
     if (pause !== null && !isOver && !pausing.isOn) timer = setTimeout(whenSeen, pause);
   };
   const whenSeen = (): void => {

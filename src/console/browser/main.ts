@@ -1,4 +1,4 @@
-/** The shell: language, colours, and which page the address names. */
+/** The browser's entry point: handles language and colour scheme, and routes the URL to a page. */
 
 import { failureOf, session as sessionRoute, type PageEntry, type Session } from '../view/api.js';
 import { h } from '../view/html.js';
@@ -90,7 +90,7 @@ async function arrive(): Promise<void> {
     const { entry, params } = addressed();
     if (entry === undefined) return;
     const { open } = (await import(`/${entry.module}`).catch(async (error: unknown) => {
-      // Tells a console that is closed from a page that is broken.
+      // This call distinguishes a closed console from a broken page.
       await ask(sessionRoute, {});
       throw error;
     })) as { readonly open: (visit: Visit) => void };

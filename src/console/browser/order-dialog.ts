@@ -1,4 +1,4 @@
-/** An order from its question to its result. The dialog only proposes: the terminal decides. */
+/** The dialog for giving an order. It only proposes the order, which must be confirmed in the terminal. */
 
 import { failureOf } from '../view/api.js';
 import { h, type Child } from '../view/html.js';
@@ -10,7 +10,7 @@ import type { OrderDialog } from '../view/visit.js';
 import { places } from './places.js';
 import { render } from './render.js';
 
-/** Resolves when it is closed. */
+/** Resolves when the dialog is closed. */
 export function showOrder(order: OrderDialog, language: Language): Promise<void> {
   const say = shellWords[language];
   const { dialog } = places;
@@ -40,7 +40,7 @@ export function showOrder(order: OrderDialog, language: Language): Promise<void>
       );
     } catch (error) {
       const failure = failureOf(error);
-      // An order is never sent again by itself, whatever is said of other questions.
+      // Orders are never retried automatically, so the banner must not promise a retry.
       const kind = failure.kind === 'unreachable' ? 'failed' : failure.kind;
       show(failureBanner({ ...failure, kind }, language), close(say.close));
     }

@@ -1,23 +1,23 @@
-/** Draws a plot with uPlot, and keeps it while the page around it is drawn again. */
+/** Draws plots with uPlot, and keeps each chart alive when the surrounding page is rendered again. */
 
 import { length } from '../view/format.js';
 import type { Ink, Plot } from '../view/plot.js';
 import UPlot from './uplot.js';
 
 const heightOf = ({ isCompact = false }: Plot): number => (isCompact ? 170 : 280);
-/** Up to so many, each value has a dot. */
+/** Values are drawn with dots only up to this many. */
 const MOST_DOTS = 90;
 
 interface Drawn {
   plot: Plot;
   readonly chart: UPlot;
-  /** A chart cannot change these. */
+  /** A key of the options that an existing chart cannot change. */
   readonly shape: string;
 }
 
 const drawn = new Map<HTMLElement, Drawn>();
 
-/** Also tells of an element that has left the document. */
+/** The observer also fires when an element is removed from the document. */
 const sizes = new ResizeObserver((entries) => {
   for (const { target } of entries) {
     const element = target as HTMLElement;
@@ -91,13 +91,13 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
   };
 }
 
-/** With zero in the middle, so that early and late look alike. */
+/** An axis range centred on zero, so that positive and negative offsets look alike. */
 function around(low: number | null, high: number | null): [number, number] {
   const most = 1.15 * Math.max(Math.abs(low ?? 0), Math.abs(high ?? 0)) || 1e6;
   return [-most, most];
 }
 
-/** From which step between ticks on, the label, and a second line where year, month, day, hour, minute or second begins. */
+/** Each row holds the smallest tick step, its label format, and second lines for a new year, month, day, hour, minute or second. */
 const timeLabels = [
   [28 * 86_400_000, '{YYYY}-{MM}', null, null, null, null, null, null, 1],
   [86_400_000, '{MM}-{DD}', '\n{YYYY}', null, null, null, null, null, 1],
@@ -119,7 +119,7 @@ function seriesOf({ bands, lines }: Plot): Pick<UPlot.Options, 'series' | 'bands
       size: dots ? 7 : 4,
       fill: colour(ink),
       show: (chart) => dots ?? chart.data[0].length <= MOST_DOTS,
-      // A value between two gaps has no line.
+      // A value between two gaps has no line, so it gets a dot.
       filter: (chart, index, isShown) => (isShown ? null : lonely(chart.data[index] ?? [])),
     },
   });

@@ -1,4 +1,4 @@
-/** Brings the document into line with a view. Elements are kept where they can be, and with them focus, selection and what is typed. */
+/** Reconciles the DOM with a view tree. Elements are reused where possible, which preserves focus, selection and typed text. */
 
 import { flat, type Attributes, type Child, type Tag } from '../view/html.js';
 import { drawPlot } from './plot.js';
@@ -6,7 +6,7 @@ import { drawPlot } from './plot.js';
 const SVG = 'http://www.w3.org/2000/svg';
 const notAttributes = ['key', 'onClick', 'onInput', 'onSubmit', 'plot'];
 
-/** What each element was last made from. */
+/** The tag from which each element was last rendered. */
 const madeFrom = new WeakMap<Node, Tag>();
 
 export function render(parent: Element, view: Child): void {
@@ -18,7 +18,7 @@ export function render(parent: Element, view: Child): void {
     else same.push(node);
   }
   const pairs = flat(view).map((wanted) => [wanted, unused.get(kindOf(wanted))?.pop()] as const);
-  // First, so that those that stay need not be moved: moving an element takes the focus from it.
+  // Unused nodes are removed first, so that the others need not move: moving an element loses its focus.
   for (const node of [...unused.values()].flat()) node.remove();
   let next = parent.firstChild;
   for (const [wanted, found] of pairs) {
@@ -57,14 +57,14 @@ function set(element: Element, name: string, value: Attributes[string]): void {
     typeof value === 'string' || typeof value === 'number' ? String(value) : value === true ? '' : null;
   if (text === null) element.removeAttribute(name);
   else element.setAttribute(name, text);
-  // Once somebody has touched a field, its attributes no longer say what it shows.
+  // Once the user has edited a field, its attributes no longer control what it shows.
   if (element instanceof HTMLInputElement && name === 'value' && element.value !== text)
     element.value = text ?? '';
   if (element instanceof HTMLInputElement && name === 'checked') element.checked = text !== null;
   if (element instanceof HTMLOptionElement && name === 'selected') element.selected = text !== null;
 }
 
-/** The innermost element around the target of an event that has this handler. */
+/** Finds the named handler on the event's target or its nearest ancestor. */
 function handlerOf<Name extends 'onClick' | 'onInput' | 'onSubmit'>(event: Event, name: Name) {
   return event
     .composedPath()

@@ -1,4 +1,4 @@
-/** A visit to a page, in a browser. */
+/** The browser's implementation of the Visit interface. */
 
 import { failureOf, type EncodedFile, type Session } from '../view/api.js';
 import { address, h, type Child } from '../view/html.js';
@@ -19,12 +19,12 @@ export interface Arrival {
   readonly params: Visit['params'];
   readonly language: Language;
   readonly session: Session;
-  /** Ends it. */
+  /** Aborted when the visit ends. */
   readonly signal: AbortSignal;
 }
 
 export function visitOf({ page, params, language, session, signal }: Arrival): Visit {
-  /** While a dialog sends its order: closing the dialog takes the question off the terminal. */
+  /** Set while a dialog sends its order, so that closing the dialog withdraws the prompt in the terminal. */
   let ofOrder: AbortSignal | null = null;
   const attempt = (work: Promise<unknown>): void => {
     work.catch((error: unknown) => {
@@ -73,7 +73,7 @@ function toast(content: Child): void {
   toastTimer = setTimeout(() => render(places.toast, null), TOAST_MS);
 }
 
-/** Always as a download: a report that is HTML must not run as a page of the console. */
+/** Files are always downloaded, because an HTML report must not run in the console's origin. */
 function download({ name, base64 }: EncodedFile): void {
   const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   const href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));

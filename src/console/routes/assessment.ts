@@ -1,4 +1,4 @@
-/** Is all well? A function of what the nodes said. */
+/** Computes the overview's health verdict and concerns from the nodes' answers. */
 
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
@@ -9,17 +9,17 @@ import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, servesTime, type Seen, type Survey } from './survey.js';
 
-/** What a subscriber is not told. */
+/** The facts that only TAA staff can see. */
 export interface Inside {
   readonly limits: ClockLimits | null;
   readonly waitingOrders: number;
   /** Those in force. */
   readonly interruptions: readonly { readonly scope: string; readonly reason: string }[];
-  /** Those that are open; null if the node cannot tell. */
+  /** The open incidents; null if the node cannot list them. */
   readonly incidents: Matters | null;
   /** Those in force. */
   readonly doubts: Matters & { readonly known: 'all' | 'notKept' | 'notEntered' };
-  /** Of the last day, oldest first; null if the node cannot tell. */
+  /** The last day's clock disruptions, oldest first; null if the node cannot list them. */
   readonly disruptions: readonly Disruption[] | null;
 }
 
@@ -35,15 +35,15 @@ export interface Disruption {
   readonly jumpNs: number | null;
 }
 
-/** What only a subscriber is told. */
+/** The facts that are shown to a subscriber instead. */
 export interface Own {
-  /** Everything that concerns it, the newest first; null if the node cannot tell. */
+  /** Everything that concerns the subscriber, newest first; null if the node cannot list it. */
   readonly matters: readonly Matter[] | null;
-  /** Whatever is open among them is a doubt. */
+  /** True if every open matter is a doubt. */
   readonly onlyDoubts: boolean;
 }
 
-/** So many devices, incidents or doubts are named. */
+/** The most devices, incidents or doubts that one concern names. */
 export const MOST_NAMED = 5;
 
 export function assess(survey: Survey, devices: readonly Device[], known: Inside | Own): Overview {
@@ -112,7 +112,7 @@ function linksOf(members: readonly Member[], seen: readonly Seen[]): readonly Li
   );
 }
 
-/** Consensus runs only between a leader and the others; clocks are compared between all. */
+/** Evidence of whether a node hears `other`. Raft links only the leader to its followers; clock comparisons link all pairs. */
 function hears({ status, clock }: Seen, other: string): readonly boolean[] {
   const followers = status.role === 'RAFT_ROLE_LEADER' ? status.nodes : [];
   return [
@@ -134,7 +134,7 @@ function clusterConcerns(
   const answers = (name: string): boolean => seen.some(({ node }) => node === name);
   const isAsked = (name: string): boolean => answers(name) || silent.some(({ node }) => node === name);
   return [
-    // A node that is down is told once, and not again for each of its links.
+    // A node that is down is reported once, and not again for each of its links.
     ...links
       .filter(({ state, between }) => state === 'down' && between.every(answers))
       .map(({ between }) => ({ kind: 'cut', between }) as const),
@@ -182,7 +182,7 @@ function clockConcerns(seen: readonly Seen[], limits: ClockLimits | null): reado
   ];
 }
 
-/** Without those that another concern says already. */
+/** A node's impairments, except those that another concern already reports. */
 function impairmentsOf({ node, status, clock }: Seen, isLed: boolean): readonly NodeSaying[] {
   const isTold = (reason: string): boolean =>
     (!isLed && reason === 'NO_QUORUM') || (clockNowOf(clock).bound === null && reason.startsWith('CLOCK_'));
@@ -196,7 +196,7 @@ function impairmentsOf({ node, status, clock }: Seen, isLed: boolean): readonly 
     .map((reason) => ({ node, says: explained(reason) }));
 }
 
-/** One concern for all nodes that say the same, apart from their own name and from numbers. */
+/** Makes one concern for all nodes whose messages differ only in the node name and in numbers. */
 const alike = (kind: 'impaired' | 'warning', sayings: readonly NodeSaying[]): readonly Concern[] =>
   groupsOf(sayings, ({ node, says }) =>
     (node === '' ? says : says.replaceAll(node, '')).replace(/[-+]?\d[\d.,]*( ?[mun]?s\b)?/g, ''),
@@ -207,7 +207,7 @@ const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
 const ownConcerns = ({ matters }: Own): readonly Concern[] =>
   matters?.filter(({ status }) => status === 'open').map(asConcern) ?? [{ kind: 'untold', what: 'own' }];
 
-/** What the log and the register know, and no node's status shows. */
+/** Concerns that come from the log and the register rather than from a node's status. */
 function recordedConcerns({ incidents, doubts, disruptions }: Inside): readonly Concern[] {
   const listed = (kind: 'incidents' | 'doubts', { count, newest }: Matters): readonly Concern[] =>
     count === 0 ? [] : [{ kind, count, newest }];

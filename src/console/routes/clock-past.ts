@@ -1,4 +1,4 @@
-/** What the log says of the clocks over a period: sums from the node, and the comparisons themselves once they are few. */
+/** Reads the clocks' history for a period: aggregates from the node, or individual comparisons if there are few. */
 
 import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-charts/history.js';
 import { firstAt } from '../../auditor/evidence/receipt.js';
@@ -11,9 +11,9 @@ import { label, posixMs } from './instants.js';
 import { nodeNames, survey } from './survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, trendOf } from './trend.js';
 
-/** Comparisons with references that are still fetched one by one … */
+/** The most reference comparisons that are fetched individually. */
 const MOST_SINGLE = 400;
-/** … among so many with all sources. */
+/** The most comparisons, with any source, that are read to find them. */
 const MOST_FETCHED = 2_048;
 const MOST_EVENTS = 30;
 
@@ -52,7 +52,7 @@ export async function pastOfClocks(
     return { node, isSingle, points: points.toSorted((a, b) => a.at - b.at) };
   };
   const clocks: Awaited<ReturnType<typeof clockOf>>[] = [];
-  // One after the other: a node limits how much it is asked at once.
+  // The calls are sequential, because a node limits concurrent requests.
   for (const node of chosen === '' ? nodeNames(found) : [chosen]) clocks.push(await clockOf(node));
 
   const types = ['clockTransition', 'clockAnomaly', 'nodeStarted'];
@@ -77,7 +77,7 @@ function pointOf(fact: ClockHistoryFact): readonly ClockPoint[] {
   return [{ at: posixMs(fact.time), label: label(fact.time), lowest: offset, highest: offset, bound }];
 }
 
-/** The end of an anomaly is recorded as one, too. */
+/** Anomaly codes that mark the end of an anomaly. */
 const recoveries = [
   'peerBack',
   'peerAgrees',

@@ -14,7 +14,7 @@ export function clockNowOf(clock: Clock): ClockNow {
   };
 }
 
-/** Null for a subscriber, who is not told the policy. */
+/** Returns null for a subscriber, who may not read the policy. */
 export async function limitsOf(connection: Connection): Promise<ClockLimits | null> {
   if (connection.isOfSubscriber) return null;
   const { value } = await connection.call('GetPolicy', {});

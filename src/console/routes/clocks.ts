@@ -1,4 +1,4 @@
-/** The page Clocks. */
+/** The server side of the Clocks page. */
 
 import { answering, type ConsolePage } from '../route.js';
 import { clockPast, clocks, type NodeClock, type Source } from '../view/clocks/api.js';

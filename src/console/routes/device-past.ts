@@ -1,4 +1,4 @@
-/** The audits of one device over a period: sums for the plot, and only the newest as rows. */
+/** Reads one device's audit history for a period: aggregates for the plot, and the newest audits as rows. */
 
 import { doubtsOfAudit } from '../../history/audit-doubts.js';
 import { instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
@@ -66,7 +66,7 @@ export async function pastOfDevice(
   };
 }
 
-/** From when on the steps hold so many audits, or all that they have; null if none is there or wanted. */
+/** The start of the newest steps that hold `wanted` audits, or all audits if there are fewer; null if there are none to fetch. */
 function beginningOfNewest(
   steps: readonly TrendStep__Output[],
   failed: boolean,

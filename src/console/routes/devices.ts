@@ -1,4 +1,4 @@
-/** From what a node says of a device to what it means now. */
+/** Derives a device's current state from a node's ListClients answer. */
 
 import type { Connection } from '../../operator/connection.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
@@ -29,12 +29,12 @@ export function deviceOf(client: Client__Output, present: Present): Device {
     auditAgeS: audited === null ? null : seconds(now - audited),
     certificate: sequence === 0 ? null : { sequence, at: label(at), ageS: seconds(now - at) },
     leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
-    // A measurement always has a width.
+    // A real measurement never has zero width, so [0, 0] means that there is none.
     found: found.low === 0 && found.high === 0 ? null : found,
   };
 }
 
-/** An older node tells the time of an audit only if it was certified. Unit: TAI ns. */
+/** An older node reports the time of an audit only if it was certified. Unit: TAI ns. */
 function lastAuditOf(client: Client__Output): bigint | null {
   const isCertified = client.certifiedSequence === client.lastSequence;
   return BigInt(client.lastAuditTaiNs) || (isCertified && BigInt(client.certifiedTaiNs)) || null;
@@ -42,7 +42,7 @@ function lastAuditOf(client: Client__Output): bigint | null {
 
 function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceState {
   const { keys, policy } = client;
-  // First, because lifting a stop or a hold would not bring such a device back.
+  // This state comes first, because lifting a stop or a hold would not bring such a device back.
   if (keys.length > 0 && keys.every(({ compromised }) => compromised)) return 'compromised';
   if (client.held) return 'held';
   if (client.stopped) return 'stopped';
@@ -62,13 +62,16 @@ function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceSta
   return isSilent ? 'silent' : 'expired';
 }
 
-/** From the node that knows most. @param device its id; empty: all */
+/**
+ * Lists devices at the most up-to-date node.
+ * @param device a device id, or empty for all
+ */
 export async function clientsAt(
   connection: Connection,
   { bestNode }: Survey,
   device = '',
 ): Promise<readonly Client__Output[]> {
-  // A call that was under way at the survey may have put another node first since.
+  // A call that was in flight during the survey may have changed the preferred node since.
   connection.askFirst(bestNode);
   return (await connection.call('ListClients', { device })).value.clients;
 }
@@ -76,7 +79,7 @@ export async function clientsAt(
 /** @throws RpcError NOT_FOUND */
 export async function clientOf(connection: Connection, device: string): Promise<Client__Output> {
   const { value } = await connection.call('ListClients', { device });
-  // To a node the empty id means all.
+  // A node returns all devices for an empty id.
   const client = value.clients.find((each) => each.device === device);
   if (client === undefined) throw new RpcError('NOT_FOUND', 'there is no such device');
   return client;

@@ -14,7 +14,7 @@ import { answering, Refusal, serving, type Given, type Handler } from '../route.
 import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from './devices.js';
 
-/** @param genesis the one that the person trusts; null: that of a node */
+/** @param genesis the genesis that the user trusts; null to use a node's */
 export const evidenceRoutes = (genesis: Uint8Array | null): readonly Handler[] => [
   answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection, genesis)),
   serving(api.evidenceFile, async (asked, { connection }) => {

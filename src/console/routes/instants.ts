@@ -1,4 +1,4 @@
-/** Instants between the cluster, which counts TAI, and the pages, which show UTC. */
+/** Converts instants between the cluster's TAI and the pages' UTC. */
 
 import { builtinLeapTable, taiFromDate } from '../../time/leap-table.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
@@ -7,7 +7,7 @@ import { formatUtc } from '../../time/utc-label.js';
 /** 2016-12-31T23:59:60.123456789Z */
 export const label = (tai: bigint): string => formatUtc(taiNs(tai), builtinLeapTable);
 
-/** For the axis of a plot, which has no room for a leap second: that is drawn at its end. */
+/** POSIX ms for a plot's axis, which has no leap seconds: an instant within one is drawn at 23:59:59.999. */
 export const posixMs = (tai: bigint): number => Date.parse(label(tai).replace(/:60(\.\d+)?Z$/, ':59.999Z'));
 
 export const taiOfMs = (ms: number): TaiNs => taiFromDate(ms);

@@ -1,4 +1,4 @@
-/** The Log page: records by what they are about, and what proves one. A subscriber's person gets those of their own devices. */
+/** The server side of the Log page: record search and inclusion proofs. Subscribers get only their own devices' records. */
 
 import { proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { viewRecord, type RecordJson } from '../../auditor/record-view.js';
@@ -28,10 +28,10 @@ import { label } from './instants.js';
 
 const PAGE = 25;
 
-/** A hash is shown whole. */
+/** Longer hexadecimal values are shortened; a hash still fits. */
 const MAX_HEX = 64;
 
-/** The catalogue also tells an auditor what a record holds, which is nothing that happened. */
+/** Matches the end of a catalogue description that lists a record's contents rather than what happened. */
 const HOLDS = /; (the signed order|its signed statement|[^;]*detached body)\.$/;
 
 const catalogue = new Map<string, (typeof recordCatalogue)[number]>(
@@ -43,7 +43,7 @@ function flattened(value: RecordJson, path: readonly string[]): readonly (readon
     return Object.entries(value).flatMap(([key, inner]) => flattened(inner, [...path, key]));
   const text = String(value);
   const isHex = text.length > MAX_HEX && /^([0-9a-f]{2})+$/.test(text);
-  // What a person ordered is CBOR itself.
+  // A signed order is nested CBOR.
   const order = isHex && path.join() === 'statement' ? viewRecord(Buffer.from(text, 'hex')) : null;
   if (order !== null) return flattened(order, path);
   return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
@@ -89,7 +89,7 @@ async function leafAt(connection: Connection, leaf: number): Promise<Uint8Array>
   return bytes;
 }
 
-/** A day or a month counts whole. */
+/** The end of the period that the text names; a day or a month is included in full. */
 function endOf(text: string): TaiNs | 'unreadable' {
   try {
     return readSpan(text, builtinLeapTable).to;
@@ -107,7 +107,7 @@ async function find(connection: Connection, asked: Given<Filter & { end: number 
   const last = async (): Promise<number> =>
     until === null ? size : firstAt((leaf) => leafAt(connection, leaf), until, size);
   const end = Math.min(size, asked.number('end') || (await last()));
-  // To a node 0 is the end of the log.
+  // A node would read 0 as the end of the log.
   if (end === 0) return { records: [], older: 0, size };
   const filter = {
     type: asked.text('type'),
@@ -125,14 +125,14 @@ async function find(connection: Connection, asked: Given<Filter & { end: number 
       size,
     };
   }
-  // This needs no history, which a node may still be making.
+  // An unfiltered listing does not need the history index, which a node may still be building.
   const records: LogRecord[] = [];
   const start = Math.max(0, end - PAGE);
   for await (const { index, leaf } of log.leaves(start, end)) records.unshift(recordOf(index, leaf));
   return { records, older: start, size };
 }
 
-/** @param genesis the file that the person trusts; null: that of a node */
+/** @param genesis the genesis file that the user trusts; null to use a node's */
 export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
   id: 'log',
   title: { en: 'Log', ja: 'ログ' },

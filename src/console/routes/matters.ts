@@ -85,7 +85,7 @@ export interface OpenIncident {
   readonly subscribers: readonly string[];
 }
 
-/** An incident that opened by itself has no title: its cause, device and reason are in its record and in the one that caused it. */
+/** An automatically opened incident has no title, so its cause, device and reason are read from its record and the triggering one. */
 export async function matterOfIncident(
   connection: Connection,
   incident: OpenIncident,
@@ -108,7 +108,7 @@ export async function matterOfIncident(
 
 type Origin = Readonly<Record<'cause' | 'device' | 'reason', string>>;
 
-/** Records never change, and pages ask every few seconds. */
+/** A cache, because records never change and pages poll every few seconds. */
 const origins = new WeakMap<Connection, Map<number, Origin>>();
 
 async function originOf(connection: Connection, leaf: number): Promise<Origin> {
@@ -133,7 +133,7 @@ async function readOrigin(log: LogReader, leaf: number): Promise<Origin> {
   return {
     cause: text(opening, 'cause'),
     device: text(behind, 'device'),
-    // The reason of a clock's record is a code, and not something that a person wrote.
+    // Only signed records have a reason that a person wrote; that of a clock record is a code.
     reason: text(behind, 'signer') === '' ? '' : text(behind, 'reason'),
   };
 }

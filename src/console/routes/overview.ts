@@ -1,4 +1,4 @@
-/** The page Overview. */
+/** The server side of the Overview page. */
 
 import { clockFactsOf } from '../../auditor/clock-charts/history.js';
 import type { Connection } from '../../operator/connection.js';
@@ -25,7 +25,7 @@ import { survey } from './survey.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
 const DISRUPTION_SHOWN = 86_400_000_000_000n;
-/** Changes of state that are searched for disruptions. */
+/** How many clock transitions are searched for disruptions. */
 const MOST_TRANSITIONS = 256;
 
 export const overviewPage: ConsolePage = {
@@ -137,7 +137,7 @@ async function disruptionsOf(
     });
 }
 
-/** The node runs a program that does not know the call, or is still preparing its index. */
+/** Returns null if the node is too old to know the call or is still building its index; rethrows other errors. */
 function nullIfUnable(error: unknown): null {
   if (error instanceof RpcError && ['METHOD_UNKNOWN', 'CATCHING_UP'].includes(error.reason)) return null;
   throw error;

@@ -1,4 +1,4 @@
-/** The console's page of register and compliance. It shows and signs what `taactl approval`, `register` and `compliance` do. */
+/** The console's page for the register and compliance. It shows and signs the same as `taactl approval`, `register` and `compliance`. */
 
 import { hexOf } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
@@ -52,7 +52,7 @@ async function entriesAt(
     drillDaysAt(reach),
     connection.call('GetStatus', {}),
   ]);
-  // The criteria on the same page go by the cluster's time, which in a laboratory may be ahead.
+  // The criteria on the same page use cluster time, which may be ahead in a laboratory.
   const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
   const incidents = await incidentsAmong(reach, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
@@ -78,7 +78,7 @@ async function entriesAt(
   return { entries: open, laboratory: status.value.laboratory };
 }
 
-/** The open ones, by their numbers. */
+/** The open incidents, by entry number. */
 async function incidentsAmong(
   { connection }: Reach,
   entries: readonly KnownEntry[],
@@ -129,7 +129,7 @@ async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
   };
 }
 
-/** What the command would warn of stands beside what is signed. Forcing an order is left to the command. */
+/** The command's warnings are shown beside what is signed. Only the command line can force an order. */
 async function approval(reach: Reach, order: number, sha256: string): Promise<Proposal> {
   const warnings: (readonly [string, string])[] = [];
   const warn = (text: string): void => void warnings.push(['WARNING', text]);
@@ -164,7 +164,7 @@ export const registerPage: ConsolePage = {
     serving(api.documentFile, async (asked, { connection }) => {
       if (!/^[0-9a-f]{64}$/.test(asked.text('hash')))
         throw new Refusal('MALFORMED_MESSAGE', 'hash has 64 hexadecimal digits');
-      // Somebody else chose the name.
+      // The file name comes from another person, so it is sanitised.
       const name = asked.text('name').replace(/[\\/\p{Cc}\p{Bidi_Control}]/gu, '_');
       return {
         name,

@@ -51,7 +51,7 @@ async function noticesFor({ connection }: Reach, subscriber: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
   const names = deviceNames((await connection.call('ListClients', {})).value.clients);
   const notices: Notice[] = [];
-  // One after the other: a node limits how much it is asked at once.
+  // The calls are sequential, because a node limits concurrent requests.
   for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
     const { subject, text, values } = (await connection.call('GetNotice', { notice, subscriber })).value;
     const id = values['device'];
@@ -62,7 +62,7 @@ async function noticesFor({ connection }: Reach, subscriber: string) {
   return { notices, hasMore: sent.length > NOTICES };
 }
 
-/** Staff do not call the subscribers' service, so their receipt is put together from the log. It is verified like a subscriber's. */
+/** Staff do not call the subscribers' service, so their receipt is assembled from the log. It is verified like a subscriber's. */
 async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genesis: Genesis) {
   const reports = await reportsAt(connection);
   const { leaf, confirmedLeaf, number } = await recordWanted(reports, wanted);
@@ -84,7 +84,7 @@ async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genes
 const bytesIn = (contents: string | Uint8Array): Uint8Array =>
   typeof contents === 'string' ? bytesOf(contents) : contents;
 
-/** @param genesis the file that the person trusts; null: that of a node */
+/** @param genesis the genesis file that the user trusts; null to use a node's */
 export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   id: 'reports',
   title: { en: 'Reports', ja: 'レポート' },
@@ -110,7 +110,7 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
         const { number, receipt } = connection.isOfSubscriber
           ? await ownReport(reach, wanted, trusted)
           : await receiptFromLog(reach, wanted, await trusted());
-        // As `taactl report get` names it.
+        // The same file name as `taactl report get` uses.
         return { name: `${fileNameOf(wanted, number, 'cbor')}.receipt`, bytes: receipt };
       }
       const { record, contents } = connection.isOfSubscriber

@@ -1,11 +1,11 @@
-/** What all nodes say of themselves at one moment. */
+/** Queries the status and clock of all nodes at once, and picks the most up-to-date node. */
 
 import type { Connection } from '../../operator/connection.js';
 import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
-/** A node that is lost without a word holds up every page for so long. */
+/** An unresponsive node delays every page by this long. */
 export const GLANCE_MS = 3_000;
 
 export type Status = GetStatusResponse__Output;
@@ -20,13 +20,13 @@ export interface Seen {
 export interface Survey {
   readonly seen: readonly Seen[];
   readonly silent: readonly { readonly node: string; readonly error: RpcError }[];
-  /** The leader's view, or else that of the longest log. */
+  /** The leader's status, or else that of the node with the longest log. */
   readonly best: Status;
-  /** The endpoint that gave it. */
+  /** The endpoint that returned `best`. */
   readonly bestNode: string;
   /** False if the nodes that answer may be cut off from others that go on without them. */
   readonly isCurrent: boolean;
-  /** By the cluster, never by this computer. Unit: TAI ns. */
+  /** The cluster's time, never this computer's. Unit: TAI ns. */
   readonly now: bigint;
 }
 
@@ -48,12 +48,12 @@ export async function survey(connection: Connection): Promise<Survey> {
     else if (clock !== undefined) seen.push({ node: status.node, status: status.value, clock: clock.value });
   }
   const found = surveyOf(seen, silent);
-  // Other calls go to the node that answered last. If it has been cut off since, a lease that was renewed would seem to have ended.
+  // By default, calls go to the node that answered last. If that node is cut off, a renewed lease would seem to have ended.
   connection.askFirst(found.bestNode);
   return found;
 }
 
-/** @throws RpcError if nothing was seen: a refusal rather than a silence, because it says more */
+/** @throws RpcError if no node answered; a refusal is preferred to a retryable error, because it is more informative */
 export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey {
   const views = seen.toSorted((a, b) => Number(b.status.logSize) - Number(a.status.logSize));
   const newestTerm = Math.max(...views.map(({ status }) => Number(status.term)));
@@ -63,15 +63,15 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   if (newest === undefined)
     throw (silent.find(({ error }) => !error.retryable) ?? silent[0])?.error ?? new RpcError('UNREACHABLE');
   const { status: best, node: bestNode } = newest;
-  // A subscriber is told neither the leader nor the members, and can only count its endpoints.
+  // A subscriber sees neither the leader nor the members, and can only count the endpoints that answer.
   const isCurrent =
     best.leader !== '' || 2 * seen.length > Math.max(best.nodes.length, seen.length + silent.length);
-  // Cluster time stands still without a majority, while leases run out.
+  // The nodes' clocks are used too, because cluster time stands still without a majority while leases still expire.
   const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
   const now = times.reduce((a, b) => (a > b ? a : b), BigInt(best.clusterTimeTaiNs));
   return { seen, silent, best, bestNode, isCurrent, now };
 }
 
-/** The members, and whatever else is among the endpoints; sorted. */
+/** The sorted names of the members and of any other endpoints. */
 export const nodeNames = ({ best, seen, silent }: Survey): readonly string[] =>
   [...new Set([...best.nodes, ...seen, ...silent].map(({ node }) => node))].sort();

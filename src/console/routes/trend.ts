@@ -1,4 +1,4 @@
-/** From the window of a page to questions that a node answers quickly. */
+/** Splits a page's time window into trend queries that a node can answer quickly. */
 
 import type { Connection } from '../../operator/connection.js';
 import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
@@ -9,9 +9,9 @@ import { posixMs, taiOfMs } from './instants.js';
 import type { Survey } from './survey.js';
 
 export const NS_PER_MS = 1_000_000n;
-/** About as many as a plot has room for. */
+/** Roughly the number of points that fit in a plot. */
 const MOST_POINTS = 400;
-/** Of one call: others wait for the same thread, and a subscriber may not ask for much more. */
+/** The longest period per call. Other callers wait for the same thread, and a subscriber may not query much more. */
 const SLICE = BigInt(31 * DAY) * NS_PER_MS;
 export const SLICE_DEADLINE_MS = 30_000;
 /** No cluster is older, and UTC has had whole leap seconds since long before. */
@@ -31,7 +31,10 @@ export interface Grid {
   readonly step: bigint;
 }
 
-/** They begin at multiples of their length, so that a plot does not flicker as it moves. @param grainMs of which a step is a multiple */
+/**
+ * Steps start at multiples of their length, so that a moving plot does not flicker.
+ * @param grainMs the step is a multiple of this
+ */
 export function gridOf(period: Period, grainMs: number): Grid {
   const wanted = (period.to - period.from) / MOST_POINTS;
   const stepMs = wanted > DAY / 4 ? DAY : Math.ceil(wanted / grainMs) * grainMs;
@@ -40,7 +43,7 @@ export function gridOf(period: Period, grainMs: number): Grid {
   return { from: from - (from % step), to: to - (to % step) + step, step };
 }
 
-/** Oldest first. */
+/** Splits a grid into slices of one call each, oldest first. */
 export function slicesOf({ from, to, step }: Grid): readonly Grid[] {
   const length = SLICE - (SLICE % step);
   const slices: Grid[] = [];
@@ -49,7 +52,7 @@ export function slicesOf({ from, to, step }: Grid): readonly Grid[] {
   return slices;
 }
 
-/** @param of a device, or a node and the leaves that matter */
+/** @param of a device, or a node and a range of leaves */
 export async function trendOf(
   connection: Connection,
   { from, to, step }: Grid,

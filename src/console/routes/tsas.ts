@@ -1,4 +1,4 @@
-/** The page TSAs. */
+/** The server side of the TSAs page. */
 
 import type { Connection } from '../../operator/connection.js';
 import { answering, ordering, Refusal, type ConsolePage, type Handler } from '../route.js';

@@ -1,4 +1,4 @@
-/** What browser and server agree on. Every question is a POST of flat JSON to /api/ and the name of its route. */
+/** The API types shared by browser and server. Every request is a POST of flat JSON to /api/ plus the route's name. */
 
 import type { InBoth } from './language.js';
 
@@ -9,7 +9,7 @@ export type Nothing = Readonly<Record<string, never>>;
 
 export interface Route<Asked extends Flat, Answer> {
   readonly name: string;
-  /** Never set: it carries the types to both sides. */
+  /** Never set at run time; it only carries the request and answer types. */
   readonly types?: (asked: Asked) => Answer;
 }
 
@@ -23,15 +23,15 @@ export interface EncodedFile {
 export const fileRoute = <Asked extends Flat>(name: string): Route<Asked, EncodedFile> => ({ name });
 
 export interface Ordered {
-  /** Of its record. */
+  /** The leaf of the order's record. */
   readonly leaf: number;
-  /** Signatures that it still waits for; 0: it took effect. */
+  /** The number of signatures still needed; 0 if the order took effect. */
   readonly missing: number;
 }
 
 export const orderRoute = <Asked extends Flat>(name: string): Route<Asked, Ordered> => ({ name });
 
-/** `closed`: the console does not run any more. `stranger`: it does not know the token. */
+/** `closed` means that the console is no longer running; `stranger` means that it rejected the token. */
 export type FailureKind = 'unreachable' | 'denied' | 'failed' | 'closed' | 'stranger';
 
 export interface Failure {
@@ -40,7 +40,7 @@ export interface Failure {
   readonly message: string;
 }
 
-/** What a question is rejected with. */
+/** The error with which a failed API request rejects. */
 export class Failed extends Error {
   readonly failure: Failure;
 
@@ -57,7 +57,7 @@ export interface PageEntry {
   /** As in the address: #/overview. */
   readonly id: string;
   readonly title: InBoth<string>;
-  /** Below src/console; it exports `open(visit)`. */
+  /** The page's module, relative to src/console. It exports `open(visit)`. */
   readonly module: string;
   readonly style?: string;
 }

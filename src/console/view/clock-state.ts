@@ -11,7 +11,7 @@ export interface ClockNow {
   readonly bound: number | null;
 }
 
-/** Of the uncertainty of a node's clock. Unit: ns. */
+/** The limits on the uncertainty of a node's clock. Unit: ns. */
 export interface ClockLimits {
   readonly alarm: number;
   readonly stop: number;

@@ -7,7 +7,7 @@ import { badge, code, type Tone } from './parts.js';
 
 /** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
 export const troubledStates = [
-  /** Every key of it was reported as stolen. */
+  /** All of the TSA's keys were reported as stolen. */
   'compromised',
   'failed',
   /** Held after a recovery of the cluster. */
@@ -91,7 +91,7 @@ export const deviceWords = inBoth<Readonly<Record<DeviceState, string>>>({
   },
 });
 
-/** What has happened and who does what. A subscriber is not shown commands that only the TAA's staff may give. */
+/** For each state, what happened and who must act. Subscribers are not shown the commands, which are for TAA staff. */
 const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...commands: string[]]>>>({
   en: {
     compromised: [

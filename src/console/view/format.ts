@@ -3,22 +3,22 @@
 import { h, type Tag } from './html.js';
 import type { Language } from './language.js';
 
-/** To the second. Labels come from the server, because a Date knows no 23:59:60. */
+/** Formats a UTC label to the second. Labels come from the server, because a Date cannot represent 23:59:60. */
 export const timeText = (label: string): string => `${label.slice(0, 10)} ${label.slice(11, 19)} UTC`;
 
 const JST_AHEAD_MS = 9 * 3_600_000;
 
-/** With its date only if that is another one. The second is the same in every zone, also the 60th. */
+/** The time in JST, with the date only if it differs. The seconds are copied from the label, which preserves a leap second. */
 function jstText(label: string): string {
   const there = labelOfMs(Date.parse(`${label.slice(0, 16)}Z`) + JST_AHEAD_MS);
   const day = there.startsWith(label.slice(0, 10)) ? '' : `${there.slice(0, 10)} `;
   return `(${day}${there.slice(11, 16)}${label.slice(16, 19)} JST)`;
 }
 
-/** A single moment, also in the time of Japan. */
+/** A moment in both UTC and JST. */
 export const momentText = (label: string): string => `${timeText(label)} ${jstText(label)}`;
 
-/** The same in a page, where a line may end between the two. */
+/** Like `momentText`, as an element that may wrap between the two zones. */
 export const time = (label: string): Tag =>
   h(
     'span',
@@ -36,7 +36,7 @@ const lengthUnits = [
   ['µs', 1e3],
 ] as const;
 
-/** Three significant digits: enough to look at. The exact value is in the evidence. */
+/** Formats a duration to three significant digits. The exact value is in the evidence. */
 export function length(ns: number): string {
   const rounded = Number(Math.abs(ns).toPrecision(3));
   const [unit, size] = lengthUnits.find(([, each]) => rounded >= each) ?? ['ns', 1];
@@ -51,7 +51,7 @@ const spanUnits = [
   { seconds: 60, en: '\u00a0min', ja: '分' },
 ] as const;
 
-/** In the largest unit of which there are at least two, rounded down. */
+/** Formats a duration, rounded down, in the largest unit that fits at least twice. */
 export function span(seconds: number, language: Language): string {
   const unit = spanUnits.find((each) => seconds >= 2 * each.seconds) ?? {
     seconds: 1,

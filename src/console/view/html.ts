@@ -1,17 +1,17 @@
 /**
- * What a page looks like, as plain data: ../browser/render.ts brings the document into line with it. Nothing here is ever parsed as
- * HTML, so a text cannot become anything else.
+ * A virtual DOM: pages are plain data, which ../browser/render.ts applies to the document. Nothing is ever parsed as HTML, so text cannot
+ * become markup.
  */
 
 import { safeLines } from '../../base/safe-text.js';
 import type { Plot } from './plot.js';
 
 export interface Behaviour {
-  /** Tells an element from its siblings, so that it keeps the focus when they change. */
+  /** Identifies an element among its siblings, so that it keeps the focus when they change. */
   readonly key?: string;
   readonly onClick?: () => void;
   readonly onInput?: (value: string) => void;
-  /** Of a form: the values of its fields by name. */
+  /** For a form; receives the field values by name. */
   readonly onSubmit?: (values: Readonly<Record<string, string>>) => void;
   /** Drawn inside the element, in the place of children. */
   readonly plot?: Plot;
@@ -43,7 +43,7 @@ export function h(name: string, attributes: Attributes = {}, ...children: readon
   return { name, attributes: shown, children: flat(children) };
 }
 
-/** A text that somebody else wrote. Its direction must not reach its neighbours. */
+/** Wraps untrusted text, so that its writing direction cannot affect the surrounding text. */
 export const theirs = (text: string): Tag => h('bdi', {}, text);
 
 export const textOf = (child: Child): string =>

@@ -8,14 +8,14 @@ import { badge, link, type Tone } from './parts.js';
 /** Nothing here depends on the kind, so a kind that is added to src/authority/concerns appears by itself. */
 export interface Matter {
   readonly title: InBoth<string>;
-  /** Of an incident or a doubt. */
+  /** The number of an incident or a doubt. */
   readonly number: number | null;
   readonly devices: readonly { readonly id: string; readonly name: string }[];
   /** Nodes, sites and subscribers that it is about. */
   readonly about: readonly string[];
   /** As a person wrote it, or empty. */
   readonly reason: string;
-  /** Null: nobody knows. */
+  /** Null if the start is unknown. */
   readonly since: string | null;
   /** Null: it has no end yet. */
   readonly until: string | null;

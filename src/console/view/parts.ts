@@ -1,8 +1,8 @@
-/** What pages are made of. ../browser/console.css gives each its look. */
+/** The UI components shared by all pages. They are styled in ../browser/console.css. */
 
 import { address, h, type Attributes, type Child, type Params, type Tag } from './html.js';
 
-/** Each has a shape as well as a colour. */
+/** Each tone has a shape as well as a colour. */
 export type Tone = 'good' | 'warn' | 'bad' | 'quiet';
 
 export const heading = (title: Child, lead: Child = null, ...actions: readonly Child[]): Tag =>
@@ -52,7 +52,7 @@ export const figures = (all: readonly Figure[]): Tag =>
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => Child;
-  /** Stands to the right. */
+  /** Right-aligns the column. */
   readonly number?: true;
 }
 
@@ -133,7 +133,7 @@ export const choices = <Value>(
 
 export const toolbar = (...children: readonly Child[]): Tag => h('div', { class: 'toolbar' }, children);
 
-/** In the place of a list that has nothing. */
+/** The placeholder for an empty list. */
 export const empty = (text: Child): Tag => h('p', { class: 'empty' }, text);
 
 export const note = (...text: readonly Child[]): Tag => h('p', { class: 'note' }, text);

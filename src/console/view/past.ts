@@ -1,4 +1,4 @@
-/** The part of a page that shows the past. It loads beside the rest, so that a year does not hold up what is happening now. */
+/** The history panel of a page. It loads independently, so that fetching a year of data does not delay the live values. */
 
 import { failureOf, type Failure } from './api.js';
 import { labelOfMs, length, span, timeText } from './format.js';
@@ -13,7 +13,7 @@ import { DAY, HOUR, MINUTE, moved, windowIn, windowOf, YEAR, zoomed, type Window
 
 export interface PastAnswer {
   readonly period: Period;
-  /** By the cluster. Unit: POSIX ms. */
+  /** The cluster's time. Unit: POSIX ms. */
   readonly now: number;
   /** The time that one point stands for; 0: each is one measurement. Unit: ms. */
   readonly step: number;
@@ -55,7 +55,7 @@ const words = inBoth({
   },
 });
 
-/** Loading again is worth it once the plot has moved by this part of its width. */
+/** The data is reloaded once the plot has moved by this fraction of its width. */
 const NOTICEABLE = 1 / 200;
 
 export class Past<Answer extends PastAnswer> {
@@ -66,14 +66,14 @@ export class Past<Answer extends PastAnswer> {
   #window: Window;
   #answer: Answer | null = null;
   #failure: Failure | null = null;
-  /** Counts the changes of the question. */
+  /** Incremented whenever the query changes, so that stale answers are dropped. */
   #round = 0;
   #isLoading = false;
-  /** What is shown is of another window. */
+  /** True while the data shown belongs to a previous window. */
   #isOutdated = false;
   #loadedAt = 0;
 
-  /** @param params of the page, beside those of the window */
+  /** @param params the page's URL parameters other than the window's */
   constructor(
     visit: Visit,
     params: () => Params,
@@ -100,13 +100,13 @@ export class Past<Answer extends PastAnswer> {
     if (period === undefined || hasMoved(period)) this.#reload();
   }
 
-  /** Also for the same window, if the question has changed otherwise. */
+  /** Shows a window. Call it without an argument when another part of the query has changed. */
   show(window: Window = this.#window): void {
     this.#window = window;
     this.#round += 1;
     this.#isOutdated = true;
     this.#visit.remember({ ...this.#params(), ...window });
-    // One question at a time: ten quick presses must not make a node read ten years.
+    // Only one request runs at a time, so that ten quick clicks do not make a node read ten years.
     if (!this.#isLoading) this.#reload();
     this.#redraw();
   }
@@ -181,7 +181,7 @@ export class Past<Answer extends PastAnswer> {
     const control = (label: string, sign: string, to: (period: Period, now: number) => Window): Tag => {
       const onClick = (): void => {
         if (answer === null) return;
-        // From the window that was asked for, so that quick presses add up.
+        // Starts from the requested window rather than the one shown, so that quick clicks add up.
         const end = this.#window.end || answer.now;
         this.show(to({ from: end - length, to: end }, answer.now));
       };
@@ -208,7 +208,7 @@ export class Past<Answer extends PastAnswer> {
   }
 }
 
-/** The same points, with a null wherever measurements are missing: a line across would say what nobody knows. */
+/** Inserts a null point wherever measurements are missing, so that the plot draws no line across the gap. */
 export function withGaps<Point extends { readonly at: number }>(
   points: readonly Point[],
 ): readonly { readonly at: number; readonly point: Point | null }[] {

@@ -1,4 +1,4 @@
-/** A plot of lengths over time, as data: ../browser/plot.ts draws it. */
+/** The data model of a plot of durations over time. ../browser/plot.ts draws it. */
 
 import { h, type Tag } from './html.js';
 
@@ -20,15 +20,15 @@ export interface Plot {
   readonly times: readonly number[];
   readonly bands: readonly { readonly ink: Ink; readonly low: Values; readonly high: Values }[];
   readonly lines: readonly { readonly ink: Ink; readonly values: Values; readonly dots?: true }[];
-  /** At ± this length. They do not widen the scale: a good clock would be a flat line between them. */
+  /** Limit lines at ± `ns`. They do not widen the scale, which would flatten a good clock to a straight line. */
   readonly limits: readonly { readonly ink: Ink; readonly ns: number }[];
-  /** What happened at a time. */
+  /** Markers for events. */
   readonly marks: readonly { readonly ink: Ink; readonly at: number }[];
   /** Periods that are tinted over the whole height. */
   readonly shades?: readonly { readonly ink: Ink; readonly period: Period }[];
-  /** What is shown of the time with this index while the pointer is on it. */
+  /** Returns the hover text for the time with this index. */
   readonly describe: (index: number) => string;
-  /** Lower than usual, for several plots above each other. */
+  /** Reduces the height, for stacked plots. */
   readonly isCompact?: boolean;
   readonly onZoom: (period: Period) => void;
 }

@@ -1,4 +1,4 @@
-/** The words of what is around every page. */
+/** The messages of the shell that surrounds every page. */
 
 import { inBoth } from './language.js';
 

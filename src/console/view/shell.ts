@@ -1,4 +1,4 @@
-/** What is around every page, and what stands in its place when there is no answer. */
+/** The shell around every page: the masthead, and the banner for failed requests. */
 
 import type { Failure, Session } from './api.js';
 import { address, h, theirs, type Child, type Tag } from './html.js';
@@ -78,7 +78,7 @@ function preferences({ language, isDark, isPaused, onLanguage, onDark, onPause }
   );
 }
 
-/** @param asOf when the picture below it was made; null without one */
+/** @param asOf when the data shown below the banner was loaded; null if there is none */
 export function failureBanner(
   { kind, message }: Failure,
   language: Language,

@@ -1,4 +1,4 @@
-/** What the shell does for a page. A visit ends when the address or the language changes, and its questions with it. */
+/** The services that the shell offers a page. A visit ends when the URL or the language changes, which aborts its requests. */
 
 import type { EncodedFile, Flat, Ordered, Route, Session } from './api.js';
 import type { Child, Params } from './html.js';
@@ -14,7 +14,7 @@ export interface Live {
 export interface OrderDialog {
   readonly title: Child;
   readonly explanation: Child;
-  /** On its button. */
+  /** The label of the submit button. */
   readonly action: string;
   /** Label of the field for a reason, if the order has one. */
   readonly reason?: string;
@@ -27,8 +27,8 @@ export interface Visit {
   readonly params: Readonly<Record<string, string | undefined>>;
   ask<Asked extends Flat, Answer>(route: Route<Asked, Answer>, asked: NoInfer<Asked>): Promise<Answer>;
   /**
-   * Fills the page. When loading fails the last picture stays, marked as old.
-   * @param everyMs pause between two loads while the page can be seen; null: only once
+   * Loads and renders the page. If loading fails, the last view stays and is marked as stale.
+   * @param everyMs the pause between loads while the page is visible; null to load once
    */
   live<Value>(load: () => Promise<Value>, view: (value: Value) => Child, everyMs: number | null): Live;
   /** Downloads a file, or says why not. */
@@ -36,10 +36,10 @@ export interface Visit {
   /** Resolves when the dialog is closed, whatever became of the order. */
   order(dialog: OrderDialog): Promise<void>;
   go(page: string, params?: Params): void;
-  /** Changes the address and stays, so that a reload comes back to the same. */
+  /** Updates the URL without navigating, so that a reload restores the same view. */
   remember(params: Params): void;
-  /** For some seconds, and to screen readers. */
+  /** Shows a toast for a few seconds, which screen readers also announce. */
   announce(text: Child): void;
-  /** Announces it if the work fails. */
+  /** Shows a toast if the promise rejects. */
   attempt(work: Promise<unknown>): void;
 }

@@ -1,4 +1,4 @@
-/** Which part of the past a page shows, and how one moves it. */
+/** The time window that a history panel shows, with functions to move and zoom it. */
 
 import type { Period } from './plot.js';
 
@@ -8,30 +8,36 @@ export const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
 export const YEAR = 366 * DAY;
 
-// An interface would not count as flat JSON.
+// A type alias, because an interface would not be assignable to FlatJson.
 export type Window = {
-  /** Unit: ms. 0: what suits the cluster. */
+  /** Unit: ms. 0 lets the server choose a default for the cluster. */
   readonly span: number;
-  /** Unit: POSIX ms. 0: it ends now, and moves on. */
+  /** Unit: POSIX ms. 0 means that the window follows the current time. */
   readonly end: number;
 };
 
 export const boundedSpan = (ms: number): number => Math.min(YEAR, Math.max(SECOND, Math.round(ms)));
 
-/** From an address, which anybody may have typed. */
+/** Parses a window from untrusted URL parameters. */
 export function windowIn(params: Readonly<Record<string, string | undefined>>): Window {
   const whole = (name: string): number => (/^\d{1,13}$/.test(params[name] ?? '') ? Number(params[name]) : 0);
   return { span: whole('span') && boundedSpan(whole('span')), end: whole('end') };
 }
 
-/** The nearest one that can be shown. @param now POSIX ms */
+/**
+ * The valid window nearest to a period.
+ * @param now POSIX ms
+ */
 export function windowOf({ from, to }: Period, now: number): Window {
   const span = boundedSpan(to - from);
   const end = Math.round((from + to + span) / 2);
   return { span, end: end >= now ? 0 : end };
 }
 
-/** One that ends now goes on doing so. @param factor above 1: more is shown */
+/**
+ * A window that ends now still does so after zooming.
+ * @param factor above 1 zooms out
+ */
 export function zoomed({ from, to }: Period, factor: number, now: number): Window {
   const more = ((to - from) * (factor - 1)) / 2;
   return to >= now
@@ -39,6 +45,6 @@ export function zoomed({ from, to }: Period, factor: number, now: number): Windo
     : windowOf({ from: from - more, to: to + more }, now);
 }
 
-/** @param part of its own length; above 0: later */
+/** @param part the distance as a fraction of the window's length; positive is later */
 export const moved = ({ from, to }: Period, part: number, now: number): Window =>
   windowOf({ from: from + (to - from) * part, to: to + (to - from) * part }, now);

@@ -67,7 +67,7 @@ export class ConcernLog {
   #isOf(subscriber: string, { device, audience, until }: Tracked): boolean {
     if (device !== '') return this.#owners.get(device) === subscriber;
     if (audience !== 'all') return audience.includes(subscriber);
-    // What was over before a subscriber had a device does not concern it.
+    // A concern that ended before a subscriber's first device was registered does not apply to that subscriber.
     const joined = this.#joined.get(subscriber);
     return until === null || (joined !== undefined && until >= joined);
   }

@@ -7,7 +7,7 @@ import type { TaiNs } from '../../time/types.js';
 
 export interface Concern {
   readonly kind: ConcernKind;
-  /** Of the record that began it. */
+  /** The leaf of the record that began the concern. */
   readonly leaf: number;
   /** Empty unless it is about one device, one node or one site. */
   readonly device: string;
@@ -19,20 +19,23 @@ export interface Concern {
   readonly cause: string;
   /** The reason in the order that began it, as the notice gives it, or empty. */
   readonly reason: string;
-  /** Null: nobody knows. It lies in the future for an interruption that is only announced. */
+  /** Null if unknown. It lies in the future for an interruption that is only announced. */
   readonly since: TaiNs | null;
-  /** Null: it has not ended. */
+  /** Null if the concern has not ended. */
   readonly until: TaiNs | null;
   readonly reported: TaiNs;
-  /** It applies now. A doubt does so until it is withdrawn, although its period is over. */
+  /** Whether the concern applies now. A doubt applies until it is withdrawn, even after its period. */
   readonly open: boolean;
-  /** It was called off, withdrawn, or closed as a mistake. */
+  /** Whether the concern was cancelled, withdrawn, or closed as a mistake. */
   readonly withdrawn: boolean;
-  /** Leaf of the last record that changed what it says about the past. An ordinary end does not. */
+  /** The leaf of the last record that changed what the concern says about the past. An ordinary end is not such a change. */
   readonly revised: number;
 }
 
-/** A concern while the log is read. One that names a device belongs to the subscriber of that device, whatever `audience` says. */
+/**
+ * The mutable form of a concern, used while the log is read. A concern that names a device belongs to that device's subscriber, whatever
+ * `audience` says.
+ */
 export type Tracked = { -readonly [K in Exclude<keyof Concern, 'kind'>]: Concern[K] } & {
   audience: readonly string[] | 'all';
 };

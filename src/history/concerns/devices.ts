@@ -6,14 +6,14 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
 import { fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
 
-/** Since when a delayed stop certainly was in force; null if it was recorded at once, or nobody knows. */
+/** The time from which a delayed stop was certainly in force; null if it was recorded at once or the time is unknown. */
 export function carriedOut(stop: CborMap): TaiNs | null {
   const { happened } = fieldsOf('stopOrder', stop);
   const [earliest, latest] = [happened?.earliest, happened?.latest];
   return earliest === undefined || latest === undefined || earliest <= 0n ? null : taiNs(latest);
 }
 
-/** Stops and holds are both recorded as `stopOrder`. One that only carries out an interruption of the service is part of that. */
+/** Stops and holds are both recorded as `stopOrder`. A stop caused by a service interruption counts as part of that interruption. */
 export class Stops implements ConcernReader {
   readonly #wanted: 'stop' | 'hold';
   readonly #byLeaf = new Map<number, Tracked>();
@@ -49,7 +49,7 @@ export class Stops implements ConcernReader {
       return;
     }
     const device = fields.device;
-    // A second recovery holds a device again that the first one still holds.
+    // A second recovery may hold a device that is still held by the first.
     end(this.#standing.get(device), since);
     const stop = begunBy(record, { device, since, reason: kind === 'stop' ? fields.reason : '' });
     this.#byLeaf.set(leaf, stop);

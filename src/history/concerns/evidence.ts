@@ -1,4 +1,4 @@
-/** What makes evidence unreliable: stolen keys, and the doubts that src/verify/doubts derives from them and from other causes. */
+/** Concerns that make evidence unreliable: stolen keys, and the doubts that src/verify/doubts derives from them and from other causes. */
 
 import { hexOf } from '../../base/bytes.js';
 import { taiNs } from '../../time/types.js';
@@ -41,7 +41,7 @@ export class Doubts implements ConcernReader {
     return this.#scope === 'all' ? this.log.doubts() : (this.log.recorded?.doubts ?? []);
   }
 
-  /** One for each device that a doubt names, so that no subscriber learns of another's. */
+  /** Returns one concern for each device that a doubt names, so that no subscriber learns of another's devices. */
   all(): readonly Tracked[] {
     return this.list
       .filter(({ node }) => !this.#witnesses.has(node))
@@ -63,7 +63,7 @@ export class Doubts implements ConcernReader {
 /** The report of a stolen key. It stands even if its doubt is withdrawn, because the key stays refused. */
 export class StolenKeys implements ConcernReader {
   readonly #doubts: Doubts;
-  /** Keys of devices and nodes in use. Only a doubt says whose unit had a key, or which node had one earlier. */
+  /** Stolen keys that devices and nodes were using. Only a doubt says which unit had a key, or which node had it earlier. */
   readonly #refused: { readonly key: string; readonly concern: Tracked }[] = [];
   /** By the leaf of the report. */
   readonly #reasons = new Map<number, string>();

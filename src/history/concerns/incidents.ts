@@ -8,7 +8,7 @@ import { strictFieldsOf, type StrictRecord } from '../../authority/records/index
 
 type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;
 
-/** Before version 7 of the state machine these named no subscriber if their cause was announced to all of them. */
+/** Before state machine version 7, incidents with these causes named no subscriber, because they were announced to all. */
 const announcedToAll: readonly string[] = ['emergencyStop', 'clockOutOfTolerance'] satisfies IncidentCause[];
 
 export class Incidents implements ConcernReader {
@@ -52,7 +52,7 @@ export class Incidents implements ConcernReader {
 
 function change(incident: Tracked, { since, subscribers, sites }: Extent, leaf: number): void {
   if (since !== undefined) incident.since = taiNs(since ?? incident.reported);
-  // Nobody who was named can be taken off again, so an empty list changes nothing.
+  // A subscriber that was named cannot be removed again, so an empty list changes nothing.
   if (subscribers !== undefined && subscribers.length > 0)
     incident.audience = subscribers.includes(EVERYBODY) ? 'all' : subscribers;
   if (sites !== undefined) incident.site = sites.join(', ');

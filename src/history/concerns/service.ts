@@ -1,4 +1,4 @@
-/** What happens to the service: interruptions, its end, and the loss of records. */
+/** Concerns about the service as a whole: interruptions, termination, and the loss of records. */
 
 import { taiNs } from '../../time/types.js';
 import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';

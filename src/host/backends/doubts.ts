@@ -15,8 +15,8 @@ const BODY_ATTEMPTS = 20;
 const BODY_RETRY_MS = 50;
 
 /**
- * Each new root is a permanent record, so a node asks for one only this often, whatever callers do. Every change of a doubt records a root
- * by itself: an older root lacks no doubt, it only gives the file an earlier date.
+ * Each new root is a permanent record, so a node requests one at most this often. Every change of a doubt records a root anyway, so an
+ * older root misses no doubt; it only gives the file an earlier date.
  */
 const MAX_AGE_MS = 60_000;
 const STAFF_MAX_AGE_MS = 1_000;
@@ -38,7 +38,7 @@ export class ServedDoubts implements DoubtSource {
   readonly #monotonicMs: () => number;
   /** When this node last had a root recorded. */
   #renewedMs = -Infinity;
-  /** Shared by all calls that arrive while it is under way. */
+  /** The pending request for a new root, shared by all calls that arrive meanwhile. */
   #renewal: Promise<void> | null = null;
 
   constructor(
@@ -86,7 +86,7 @@ export class ServedDoubts implements DoubtSource {
     if (status === 'accepted') this.#renewedMs = this.#monotonicMs();
   }
 
-  /** Null if there is no root, or it has no list for the device. */
+  /** Builds the doubts file from the last root. Null if there is no root, or the root has no list for the device. */
   async #fromLastRoot(device: string, signal: AbortSignal): Promise<Uint8Array | null> {
     const { lastRoot } = this.#node.authority.doubts();
     if (lastRoot === null) return null;

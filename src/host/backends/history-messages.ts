@@ -1,4 +1,4 @@
-/** The messages between a node and the thread that keeps its history. */
+/** The messages between a node and the worker thread that maintains its history index. */
 
 import type { ClockSum } from '../../history/clock-sums.js';
 import type { AuditAnswer, AuditQuestion } from '../../history/past-audits.js';
@@ -8,38 +8,38 @@ import type { TrendQuestion, TrendStep } from '../../history/trend.js';
 
 export type HistoryQuestion =
   | { readonly kind: 'audits'; readonly audits: AuditQuestion; readonly size: number }
-  /** The same as rows, for this node itself. */
+  /** Audits as decoded rows, for use inside this node. */
   | { readonly kind: 'rows'; readonly audits: AuditQuestion }
   | { readonly kind: 'records'; readonly records: RecordQuestion }
   | { readonly kind: 'clocks'; readonly clocks: ClockQuestion }
   | { readonly kind: 'trend'; readonly trend: TrendQuestion };
 
-/** Null: something is missing, and is wanted first. Of audits: a ListAuditsResponse. */
+/** Null if the worker needs more bundles first. An `audits` query is answered with an encoded ListAuditsResponse. */
 export type HistoryAnswer =
   Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
 
 export type ToHistory =
-  /** The wanted bundle: encoded, or as the ledger's database holds it. */
+  /** The requested bundle: encoded, or in the form that the ledger's database stores. */
   | { readonly kind: 'bundle'; readonly index: number; readonly bytes: Uint8Array; readonly stored: boolean }
-  /** What was kept is of another log. */
+  /** Discard the index files, because they belong to another log. */
   | { readonly kind: 'forget' }
   | {
       readonly kind: 'ask';
       readonly id: number;
       readonly question: HistoryQuestion;
-      /** The leaves behind the last bundle that was handed over, encoded like one. */
+      /** The leaves after the last bundle that the worker received, encoded as a bundle. */
       readonly rest: Uint8Array;
-      /** The first of them. */
+      /** Index of the first leaf in `rest`. */
       readonly from: number;
     };
 
-/** What the thread says first, after each bundle, and when it forgot. */
+/** The worker's request for the next bundle, sent at its start, after each bundle and after `forget`. */
 export interface Wanted {
   readonly kind: 'wants';
   readonly leaf: number;
-  /** The last leaf of what is kept in files, and its hash; null without any. */
+  /** The last leaf in the index files, and its hash; null if there are no files. */
   readonly kept: { readonly leaf: number; readonly hash: Uint8Array } | null;
-  /** Why the last bundle could not be taken; null: it was. */
+  /** Why the last bundle could not be indexed; null on success. */
   readonly problem: string | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Keeps the history of a node in a thread of its own, behind the log: to read a record takes as long as to apply one, and no heartbeat
- * may wait for that.
+ * The worker thread that builds a node's history index from the log. Reading a record takes as long as applying it, and must not delay
+ * heartbeats.
  */
 
 import { setPriority } from 'node:os';
@@ -16,7 +16,7 @@ import { storedBundle } from '../../store/ledger/values.js';
 import { encodePastAudits } from '../../wire/past-audits.js';
 import type { FromHistory, HistoryQuestion, ToHistory } from './history-messages.js';
 
-/** Behind the other threads of the node, but not so far that questions would wait for a quiet minute. */
+/** A lower priority than the node's other threads, but not so low that queries starve under load. */
 const NICE = 5;
 
 const history = new History(workerData as string);
@@ -73,7 +73,7 @@ function receive(message: ToHistory): void {
         { kind: 'answer', id: message.id, answer: found },
         found instanceof Uint8Array ? [found.buffer as ArrayBuffer] : [],
       );
-      // A damaged file was found by it.
+      // The query found a damaged file, whose bundles must be indexed again.
       if (found === null) want();
     }
   }
@@ -82,7 +82,7 @@ function receive(message: ToHistory): void {
 try {
   setPriority(0, NICE);
 } catch {
-  // Not permitted: it only takes its share then.
+  // Not permitted: the thread keeps its normal priority.
 }
 parentPort?.on('message', (message: ToHistory) => {
   try {

@@ -1,6 +1,6 @@
 /**
- * Laboratory appends of one turn of the event loop, from however many streams, become one command: its envelope, its
- * hash and its place in the log are paid once for all of them. Each request is answered with its own part of the leaves.
+ * Batches all laboratory appends of one event-loop iteration into one command, so that they share the cost of its envelope, hash and log
+ * entry. Each request is answered with its own range of leaves.
  */
 
 import { MAX_LAB_ITEMS } from '../../authority/commands/node-commands.js';
@@ -8,7 +8,7 @@ import type { LabDoor } from '../../rpc/backend.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { isErrorReason } from '../../wire/reasons.js';
 
-/** A command takes no further request beyond this. Unit: bytes of records. */
+/** A batch takes no further request beyond this many bytes of records. */
 const MAX_COMMAND_BYTES = 1 << 20;
 
 type Answer = Parameters<Parameters<LabDoor['append']>[1]>[0];
@@ -43,7 +43,7 @@ export class LabAppends implements LabDoor {
     if (this.#requests.length === 1) this.#atEndOfTurn(() => this.#flush());
   }
 
-  /** Also called when a turn's first command was full: then the end of the turn may find nothing left. */
+  /** Also called early when a batch is full, so the scheduled call may find nothing to submit. */
   #flush(): void {
     const requests = this.#requests;
     if (requests.length === 0) return;

@@ -1,6 +1,6 @@
 /**
- * The history of this node: a thread (./history-worker.ts) is handed each bundle of the log once it is full, and answers what people ask
- * of the past. What is newer than the last full bundle goes along with the question, so that no answer depends on how old it is.
+ * Queries on this node's history. A worker thread (./history-worker.ts) indexes each bundle of the log once it is full. Newer leaves are
+ * sent along with each query, so that answers are always up to date.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -26,7 +26,7 @@ import type {
 
 export interface NodeHistoryDeps {
   readonly directory: string;
-  /** The tree of the node, which may be another one after it has begun anew. */
+  /** A function, because the node's ledger may be replaced when the node restarts internally. */
   readonly ledger: () => Ledger;
   readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
   readonly onGrowth: (listener: () => void) => () => void;
@@ -35,28 +35,28 @@ export interface NodeHistoryDeps {
 
 /** The newest bundles are still in memory. */
 const IN_MEMORY = 16 * TILE_WIDTH;
-/** So many leaves may go along with a question … */
+/** At most this many leaves that are not indexed yet are sent along with a query. */
 const MOST_WITH_QUESTION = IN_MEMORY;
-/** … and it waits so long for the others, unless there are too many of them. */
+/** How long a query waits for the index to catch up. Beyond MAX_BACKLOG_LEAVES it fails at once. */
 const PATIENCE_MS = 3_000;
 const HOPELESS = 1 << 18;
 const LOOK_AGAIN_MS = 25;
 const RETRY_MS = 60_000;
 const MISSING_MS = 1_000;
-/** What has not become a file yet, of the whole log at most 65,535 leaves, and one answer. */
+/** The worker's heap holds one answer, and the leaves that are not in a file yet (at most 65,535). */
 const HEAP_MIB = 256;
 
 export class NodeHistory {
   readonly #deps: NodeHistoryDeps;
   readonly #stopListening: () => void;
   #worker: Worker;
-  /** Null while a bundle is with the thread, and before it first said something. */
+  /** Null before the worker's first message, and while it indexes a bundle. */
   #wanted: Wanted | null = null;
-  /** The leaf up to which the thread had read when it last spoke. */
+  /** The leaf up to which the worker has indexed, according to its last message. */
   #read = 0;
-  /** What is kept in files was compared with the ledger. */
+  /** Whether the index files have been checked against the ledger. */
   #isChecked = false;
-  /** Questions that are being put together: no bundle may overtake their leaves. */
+  /** Queries in progress. No bundle is sent meanwhile, because it would overtake their leaves. */
   #asking = 0;
   #retry: NodeJS.Timeout | null = null;
   #lastProblem = '';
@@ -78,7 +78,7 @@ export class NodeHistory {
     return this.#ask((size) => ({ kind: 'audits', audits: question, size })) as Promise<Uint8Array>;
   }
 
-  /** The same for this node itself. @throws RpcError */
+  /** Like `audits`, but as decoded rows for use inside this node. @throws RpcError */
   rows(question: AuditQuestion): Promise<AuditAnswer> {
     return this.#ask(() => ({ kind: 'rows', audits: question })) as Promise<AuditAnswer>;
   }
@@ -93,7 +93,10 @@ export class NodeHistory {
     return this.#ask(() => ({ kind: 'trend', trend: question })) as Promise<readonly TrendStep[]>;
   }
 
-  /** @param end of the log if it is null @throws RpcError */
+  /**
+   * @param query an `end` of null means the end of the log
+   * @throws RpcError
+   */
   async records(question: Omit<RecordQuestion, 'end'> & { readonly end: number | null }) {
     let size = 0;
     const answer = await this.#ask((now) => {
@@ -150,7 +153,7 @@ export class NodeHistory {
     else waiting?.reject(new Error(message.problem));
   }
 
-  /** The node goes on without it. */
+  /** Logs the failure; the node keeps running without a history. */
   #failed(problem: string): void {
     if (this.#isClosed || problem === this.#lastProblem) return;
     this.#lastProblem = problem;
@@ -166,7 +169,7 @@ export class NodeHistory {
     }, ms);
   }
 
-  /** Hands over the wanted bundle once it is full. */
+  /** Sends the requested bundle to the worker once it is full. */
   #feed(): void {
     const wanted = this.#wanted;
     if (wanted === null || this.#asking > 0 || this.#retry !== null || this.#isClosed) return;
@@ -175,14 +178,14 @@ export class NodeHistory {
     if (!isDue) return;
     this.#wanted = null;
     const work = this.#isChecked ? this.#handOver(wanted.leaf / TILE_WIDTH, size) : this.#check(wanted);
-    // Not there yet: this node is still fetching old records.
+    // The bundle is not available yet: this node is still fetching old records.
     work.catch(() => {
       this.#wanted = wanted;
       this.#later(MISSING_MS, () => this.#feed());
     });
   }
 
-  /** A directory may have been put together from several. */
+  /** Checks that the index belongs to this log: a data directory may have been assembled from several. */
   async #check(wanted: Wanted): Promise<void> {
     const { kept } = wanted;
     const isOfThisLog =
@@ -200,7 +203,7 @@ export class NodeHistory {
       ? await this.#deps.store.storedBundle(index)
       : await this.#leaves(first, first + TILE_WIDTH);
     if (bytes === null) throw new Error('it is not there yet');
-    // A copy: the memory that a database returns cannot be given away.
+    // Copied, because memory that the database returns cannot be transferred to a thread.
     const own = stored ? new Uint8Array(bytes) : bytes;
     this.#say({ kind: 'bundle', index, bytes: own, stored }, own);
   }
@@ -215,7 +218,7 @@ export class NodeHistory {
     this.#worker.postMessage(message, given === undefined ? [] : [given.buffer as ArrayBuffer]);
   }
 
-  // ---- questions ---------------------------------------------------------------------------------------------------
+  // ---- queries ----
 
   async #ask(question: (size: number) => HistoryQuestion): Promise<NonNullable<Answer>> {
     const end = performance.now() + PATIENCE_MS;
@@ -237,11 +240,11 @@ export class NodeHistory {
     );
   }
 
-  /** Null: the thread is busy, or lacks something. */
+  /** Resolves with null if the worker is busy or needs more bundles. */
   async #attempt(question: (size: number) => HistoryQuestion): Promise<Answer> {
     this.#asking += 1;
     try {
-      // Where records come without a pause, so do bundles.
+      // Under constant load the worker is often busy with a bundle, so wait for it briefly.
       if (this.#wanted === null) await delay(LOOK_AGAIN_MS);
       const { size } = this.#deps.ledger();
       if (this.#wanted === null || size < this.#read) return null;

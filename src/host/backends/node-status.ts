@@ -1,4 +1,4 @@
-/** What a node says of itself and of the other members: the answer to AdminService.GetStatus. */
+/** Builds the answer to AdminService.GetStatus: the status of this node and of the other members. */
 
 import { SUPPORTED_VERSION } from '../../authority/state.js';
 import type { NodeCore } from '../../node/node.js';
@@ -15,7 +15,7 @@ const raftRoles = {
   leader: 'RAFT_ROLE_LEADER',
 } as const;
 
-/** What the host knows beside the core. */
+/** The status fields that come from the host rather than from the core. */
 type HostStatus = Pick<
   StatusMessage,
   'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings' | 'reportIssuer'

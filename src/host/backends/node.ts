@@ -1,6 +1,4 @@
-/**
- * The node as the gRPC services see it: the core's callbacks behind the doors that src/rpc declares.
- */
+/** Adapts the callbacks of NodeCore to the backend interfaces that the gRPC services call (src/rpc/backend.ts). */
 
 import type { ClockService, ClockStatus } from '../../clock/index.js';
 import type {
@@ -48,7 +46,7 @@ export interface ServedNodeOptions {
   readonly disk: DiskWatch;
   readonly peers: Pick<PeerWatch, 'warnings'>;
   readonly administrationOf: (peer: string) => string | null;
-  /** What an operator should know of this node's clocks. */
+  /** Warnings for the operator about this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[] };
   readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
   readonly serving: Pick<ServingWatch, 'impairment'>;
@@ -93,19 +91,19 @@ export class ServedNode {
     };
   }
 
-  /** What the clock's worker said last, about a second ago; null before its first answer. */
+  /** The clock worker's latest status, about a second old; null before its first answer. */
   get clockStatus(): ClockStatus | null {
     return this.#status;
   }
 
-  /** Those of the core, and what only a running node can find out about its network. */
+  /** The core's impairments, plus any that the replication monitor has detected. */
   impairments(): readonly string[] {
     const { impairment } = this.#options.serving;
     const reasons = this.#core.impairments();
     return impairment === null ? reasons : [...new Set([...reasons, impairment.reason])].sort();
   }
 
-  /** A sentence for each that has one. */
+  /** One explanatory sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
     const { impairment } = this.#options.serving;
     return [...this.#core.impairmentDetails(), ...(impairment === null ? [] : [impairment.detail])];
@@ -120,7 +118,7 @@ export class ServedNode {
       (status) => {
         this.#status = status;
       },
-      // The worker stopped: the last view stays, its ages grow, and the clock's own state says what happened.
+      // The worker has stopped. The last status is kept, and the clock's own state reports the failure.
       () => undefined,
     );
   }
@@ -178,7 +176,7 @@ export class ServedNode {
             'NOT_FOUND',
             `audit ${sequence} of ${device} is none of the newest, which nodes remember; taactl cert get finds older ones in the log`,
           );
-        // Decided: to say "not yet" would have the caller ask for ever.
+        // The outcome is final: answering "not yet" would make the caller retry for ever.
         if (audit.outcome !== null && audit.outcome.kind !== 'certified')
           throw new RpcError(
             'NOT_FOUND',
@@ -283,7 +281,7 @@ export class ServedNode {
 const stillFetching = (): RpcError =>
   new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
 
-/** Reads what a node that was left behind, or has joined, may not have yet: fetching it can take hours. */
+/** Reads from the ledger, and reports missing data as CATCHING_UP while the node fetches old records, which can take hours. */
 async function readLedger<T>(core: NodeCore, read: Parameters<typeof asked<T>>[0]): Promise<T> {
   try {
     return await asked(read);

@@ -1,4 +1,4 @@
-/** Subscribers and what they were told, as people ask for it. */
+/** The part of the admin backend that lists subscribers and the notices addressed to them. */
 
 import { subscriberStateOf } from '../../authority/subscribers/subscribers.js';
 import type { NodeCore } from '../../node/node.js';

@@ -1,4 +1,4 @@
-/** The register of a node as the gRPC services see it: entries with their texts, and the documents on its disk. */
+/** The register backend of the gRPC services: entries with their texts, and the documents on this node's disk. */
 
 import { documentsNamedBy, orderIn } from '../../authority/orders/index.js';
 import type { RegisterState } from '../../authority/entries/register-state.js';
@@ -15,12 +15,12 @@ import { durNs, NS_PER_S } from '../../time/types.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { DocumentSizes } from '../monitors/document-sizes.js';
 
-/** How long the last piece of a document waits for the other nodes; the caller asks again. */
+/** How long the upload of a document's last piece waits for replication; after that the caller retries. */
 const UNTIL_TAKEN = durNs(3n * NS_PER_S);
 /** How long an order waits until a majority has the documents that it names. */
 const UNTIL_SPREAD = durNs(10n * NS_PER_S);
 const PIECE = 1 << 18;
-/** Texts that are remembered. They never change under their hash. */
+/** Size of the cache of texts. They are keyed by hash, so they never go stale. */
 const MAX_TEXTS = 8_192;
 
 const NO_TEXTS: EntryTexts = { title: '', people: '', note: '', files: [] };
@@ -69,7 +69,7 @@ export class ServedRegister implements RegisterDoor {
     if (role === 'auditor' && !this.#isForAuditors(hash))
       throw new RpcError('ROLE_NOT_ALLOWED', 'this document is only for those who run the TAA');
     const { store } = this.#parts;
-    // Its file may still be there for some seconds.
+    // The file of an erased document may remain on disk for some seconds.
     const isErased = this.#state.erased.has(hexOf(hash));
     const piece = isErased
       ? null
@@ -91,7 +91,7 @@ export class ServedRegister implements RegisterDoor {
     return { have, ...spread };
   }
 
-  /** What an operator should know, as sentences. */
+  /** Warnings for the operator, one sentence each. */
   get warnings(): readonly string[] {
     const { documents } = this.#core;
     if (documents === null || documents.lacking === 0) return [];
@@ -99,9 +99,12 @@ export class ServedRegister implements RegisterDoor {
     return [`${documents.lacking} documents of the register are not on this node yet${why}`];
   }
 
-  /** Before an order is proposed. @throws RpcError DOCUMENT_NOT_SPREAD unless a majority has the documents that it names on disk */
+  /**
+   * Called before an order is proposed.
+   * @throws RpcError DOCUMENT_NOT_SPREAD unless a majority has stored the documents that the order names
+   */
   async requireDocuments(statement: Uint8Array): Promise<void> {
-    // What cannot be read is refused on record.
+    // An unreadable order is passed on, so that apply refuses it and records the refusal.
     const read = parse(() => orderIn(statement));
     const hashes = read.ok ? documentsNamedBy(read.value.order) : [];
     if (hashes.length === 0) return;
@@ -126,7 +129,7 @@ export class ServedRegister implements RegisterDoor {
     return { documents, store };
   }
 
-  /** An entry that was forgotten since cannot say whom its documents were for. */
+  /** Whether auditors may read the document. False if its entry is no longer in the state, because its readers are unknown then. */
   #isForAuditors(hash: Uint8Array): boolean {
     const name = hexOf(hash);
     return [...this.#state.entries.values()].some(
@@ -136,7 +139,7 @@ export class ServedRegister implements RegisterDoor {
     );
   }
 
-  /** Null: not here, or no texts. */
+  /** Null if this node lacks the document, or it does not decode as texts. */
   async #textsOf(hash: Uint8Array): Promise<EntryTexts | null> {
     const name = hexOf(hash);
     const known = this.#texts.get(name);
@@ -151,7 +154,7 @@ export class ServedRegister implements RegisterDoor {
     return texts;
   }
 
-  /** By hash, hexadecimal. */
+  /** The entry number and file name of each document, by hexadecimal hash. */
   async #names(): Promise<ReadonlyMap<string, { readonly entry: number; readonly name: string }>> {
     const names = new Map<string, { readonly entry: number; readonly name: string }>();
     for (const { number, documents, texts } of this.#state.entries.values()) {
@@ -163,7 +166,7 @@ export class ServedRegister implements RegisterDoor {
   }
 }
 
-/** @param texts null: not on this node */
+/** @param texts null if this node does not have them */
 function messageOf(
   entry: Entry,
   texts: EntryTexts | null,

@@ -1,8 +1,7 @@
 /**
- * What the log holds for each subscriber beside audits: concerns, reports, their notes, the time-stamping units that its devices ever had,
- * and which notices have reached it.
- * Replicated state forgets the older ones, and to search ten years takes long. So the history is searched once, when somebody first asks,
- * and from then on only for what is new.
+ * Indexes the log by subscriber: concerns, reports and their notes, all time-stamping units that its devices ever had, and delivered
+ * notices. Replicated state drops old items, and searching ten years is slow, so the history is searched once on the first query, and
+ * incrementally afterwards.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -22,7 +21,7 @@ const types = [
   ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
 ];
 const POSITIONS = 10_000;
-/** How long a question waits for the search, which goes on without it. */
+/** How long a query waits for the search, which continues after the timeout. */
 const PATIENCE_MS = 3_000;
 
 export class Holdings implements HoldingsDoor {
@@ -30,14 +29,14 @@ export class Holdings implements HoldingsDoor {
   readonly #history: Pick<HistoryDoor, 'records'>;
   /** By the leaf of their record. */
   readonly #unconfirmed = new Map<number, Omit<ConfirmedReport, 'confirmedBy' | 'confirmedLeaf'>>();
-  /** By subscriber; notes for all of them under the empty text. */
+  /** By subscriber. Notes for all subscribers are under the empty string. */
   readonly #reports = new Map<string, ConfirmedReport[]>();
   readonly #notes = new Map<string, Uint8Array[]>();
   /** By device. */
   readonly #units = new Map<string, Uint8Array[]>();
   readonly #concerns = new ConcernLog('all');
   readonly #deliveries = new Deliveries();
-  /** Leaves before this one are taken in. */
+  /** Leaves before this one have been indexed. */
   #read = 0;
   #searching: Promise<void> | null = null;
 
@@ -53,7 +52,7 @@ export class Holdings implements HoldingsDoor {
 
   async concerns(subscriber: string): Promise<readonly Concern[]> {
     await this.#current();
-    // Before version 7 of the state machine only the lists of units say whose unit had a stolen key.
+    // Before state machine version 7, only the lists of units show which subscriber owned a unit with a stolen key.
     const { log: doubts } = this.#concerns.doubts;
     for (const hash of doubts.unreadUnits()) doubts.keys.learnUnits(hash, await this.#bodyOrEmpty(hash));
     return this.#concerns.of(subscriber);
@@ -106,7 +105,7 @@ export class Holdings implements HoldingsDoor {
     }
   }
 
-  /** Ascending. */
+  /** The results are in ascending order. */
   async #placesUntil(end: number): Promise<readonly number[]> {
     const pages: (readonly number[])[] = [];
     for (let start: number | null = this.#read; start !== null;) {
@@ -120,7 +119,7 @@ export class Holdings implements HoldingsDoor {
 
   async #takeAt(index: number): Promise<void> {
     const record = await this.#recordAt(index);
-    // A cluster of one node announces its report in the next leaf, of the same entry: that is all the confirmation there will be.
+    // In a one-node cluster, the notice in the next leaf (of the same entry) is the report's only confirmation.
     const isLast = index + 1 === this.#log.size();
     const next = commonOf(record).type === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
     this.#take(index, record);
@@ -156,7 +155,7 @@ export class Holdings implements HoldingsDoor {
   }
 }
 
-/** A copy: a view would keep the whole bundle of its leaf in memory. */
+/** Copies the bytes, because a view would keep the leaf's whole bundle in memory. */
 const kept = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
 
 function add<T>(lists: Map<string, T[]>, key: unknown, item: T): void {

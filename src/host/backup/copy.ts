@@ -1,6 +1,6 @@
 /**
- * Brings the files of a backup up to a published state. What is there already is not written again, but all of it is read and compared
- * with the published tree or with its hash: so each run says that the whole backup is sound, and mends what a disk has spoilt.
+ * Updates the files of a backup to a published state. Existing files are not rewritten, but all are read and compared with the published
+ * tree or their hash. So each run verifies the whole backup, and repairs damaged files.
  */
 
 import { join } from 'node:path';
@@ -35,10 +35,10 @@ import { asked, type BackupWriter } from '../../store/index.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import type { BackupSource } from './source.js';
 
-/** Of bodies, read at once. */
+/** How many bytes of detached bodies are read at once. */
 const PAGE_BYTES = 1 << 20;
 
-/** @param progress told how many records are done */
+/** @param progress called with the number of records done */
 export async function copyTree(
   ledger: Ledger,
   writer: BackupWriter,
@@ -59,7 +59,7 @@ export async function copyTree(
   }
 }
 
-/** A node thins its checkpoints out; those that the backup has once taken stay. */
+/** Copies the checkpoints. A node thins out old ones, but the backup keeps all that it has ever copied. */
 export async function copyCheckpoints(source: BackupSource, writer: BackupWriter): Promise<void> {
   const { size } = source.state.image;
   const known = writer.before?.image.size ?? 0;
@@ -88,7 +88,7 @@ async function notesBetween({ store }: BackupSource, after: number, end: number)
   return notes;
 }
 
-/** Those that the node has, except erased ones that it has not removed yet. */
+/** Copies the node's detached bodies, except erased ones that it has not removed yet. */
 export async function copyBodies(
   { store, state }: BackupSource,
   writer: BackupWriter,
@@ -107,12 +107,15 @@ export async function copyBodies(
     for (const body of page) await take(body);
     after = page.at(-1)?.hash;
   }
-  // The ledger may not have written the newest yet.
+  // The ledger may not have written the newest bodies yet.
   for (const body of state.bodies) if (!names.has(hexOf(body.hash))) await take(body);
   return [...names.values()];
 }
 
-/** Those that the state names. @returns also the hashes of those that are whole neither in the backup nor in `directory` */
+/**
+ * Copies the documents that the state names.
+ * @returns in `lacking`, the hashes of those with no intact copy in the backup or in `directory`
+ */
 export async function copyDocuments(
   source: BackupSource,
   directory: string,

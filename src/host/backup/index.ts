@@ -1,7 +1,7 @@
 /**
- * `taad backup`: the ledger, the state and the documents of a node, up to its newest published checkpoint, into a directory. It is a
- * process of its own that only reads the node's files, so it costs the node no time on its thread, and whatever ends it ends nothing else.
- * What the node has promised (votes, its witness) is not copied: nobody may ever run on an old copy of that.
+ * `taad backup`: copies a node's ledger, state and documents, up to its newest published checkpoint, into a directory. It runs as a
+ * separate process that only reads the node's files, so it can neither slow the node's thread nor crash it. The node's promises (votes,
+ * witness file) are not copied, because no node may ever run on an old copy of them.
  */
 
 import { existsSync } from 'node:fs';
@@ -36,7 +36,7 @@ import { leaveForRecord, RECORDED_SINCE } from './records.js';
 import { BackupError, provenState, withSource, type BackupSource } from './source.js';
 import { readConfig } from '../config/index.js';
 
-/** A node that runs with a majority records its clock's comparisons far more often. */
+/** A node that has a majority records clock comparisons far more often than this. */
 const STALE = 3_600n * NS_PER_S;
 const RECORD_PATIENCE_MS = 10_000;
 const MIB = 2 ** 20;
@@ -44,13 +44,13 @@ const MIB = 2 ** 20;
 export interface BackupOptions {
   readonly configFile: string;
   readonly to: string;
-  /** Null: no keys are copied. */
+  /** Null if no keys are to be copied. */
   readonly keysPassphraseFile: string | null;
-  /** How long to wait for the record, only to say that it is there. */
+  /** How long to wait until the node has recorded the backup. It affects only the final message. */
   readonly recordPatienceMs?: number;
 }
 
-/** What a person is told, as it happens. */
+/** Progress output for the user. */
 export interface Telling {
   readonly say: (line: string) => void;
   readonly warn: (line: string) => void;
@@ -65,9 +65,9 @@ export const upTo = ({ image }: PublishedState): string =>
 export async function backUp(options: BackupOptions, tell: Telling): Promise<void> {
   const config = readConfig(options.configFile);
   const { keysPassphraseFile, recordPatienceMs = RECORD_PATIENCE_MS } = options;
-  // Before the hour that a first run may take.
+  // Open the keys first, so that an error shows before a run that may take an hour.
   const keys = keysPassphraseFile === null ? null : encryptedKeys(config, keysPassphraseFile);
-  // Not refused: a nightly job that has always used this passphrase must go on making backups.
+  // Only a warning: a nightly job that has always used this passphrase must keep making backups.
   const weakness = keysPassphraseFile === null ? null : weaknessOf(readPassphrase(keysPassphraseFile));
   if (weakness !== null)
     tell.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
@@ -93,7 +93,7 @@ interface Run {
   readonly tell: Telling;
 }
 
-/** @returns the file that waits to be put on record; null if the cluster knows no such record yet */
+/** @returns the marker file that asks the node to record the backup; null if the state machine version has no such record */
 async function run(parts: Run): Promise<string | null> {
   const { node, genesis, source, writer, keys, tell } = parts;
   const { state } = source;
@@ -137,7 +137,7 @@ async function run(parts: Run): Promise<string | null> {
   });
 }
 
-/** A backup is only ever replaced by one that contains it: it may be the last proof of what a recovery has lost. */
+/** A backup is only replaced by one that contains it, because it may be the last evidence of what a recovery has lost. */
 async function requireContinued({ before, path }: BackupWriter, { ledger }: PublishedState): Promise<void> {
   const old = before === null ? undefined : readCheckpoint(before.checkpoint)?.checkpoint;
   if (old === undefined) return;
@@ -187,7 +187,7 @@ const incomplete = (path: string, node: string, lacking: readonly string[]): Bac
       'taactl document get HASH makes a node fetch a damaged one again. Then run this again',
   );
 
-/** The tree that is read here is the node's. */
+/** A ledger error at this point concerns the node's tree, not the backup's. */
 function ofLedger(error: unknown): never {
   throw error instanceof LedgerError
     ? new LedgerDamagedError(error.message.split(';')[0] ?? '', error)

@@ -1,7 +1,7 @@
 /**
- * Copies of a node's keys in its backup, made only when asked for: `keys/NODE/`, a key directory as `taad` and `taactl recovery sign` take
- * it, under a passphrase of its own. Beside each key lies its public one, by which any later run finds a copy that has to be destroyed.
- * Their checksums let every run verify them without the passphrase.
+ * Optional copies of a node's keys in its backup. `keys/NODE/` is a key directory as `taad` and `taactl recovery sign` read it, under a
+ * separate passphrase. The public key beside each key lets later runs find copies that must be destroyed, and checksums let every run
+ * verify the files without the passphrase.
  */
 
 import { createPrivateKey } from 'node:crypto';
@@ -23,13 +23,13 @@ import type { Member, Membership } from '../../verify/members/membership.js';
 import type { NodeConfig } from '../config/index.js';
 import { openKeys } from '../keys/credentials.js';
 
-/** The log key last: a directory that has it is whole. */
+/** The log key is written last, so a directory that has it is complete. */
 const KEYS = ['tls', 'issuing', 'log'] as const;
 
 /** Files by name, in the order in which they are to be written. */
 export type KeyCopies = ReadonlyMap<string, Uint8Array>;
 
-/** Each is opened again with the passphrase. @throws KeyFileError, KeyProtectionError, NamedFileError */
+/** Encrypts a copy of each key, and verifies it by decrypting it again. @throws KeyFileError, KeyProtectionError, NamedFileError */
 export function encryptedKeys(config: NodeConfig, passphraseFile: string): KeyCopies {
   const passphrase = readPassphrase(passphraseFile);
   const keys = openKeys(config);
@@ -46,8 +46,8 @@ export function encryptedKeys(config: NodeConfig, passphraseFile: string): KeyCo
 }
 
 /**
- * Every copy is encrypted anew, so the old checksums go first. A run that is killed here leaves whole files without checksums, and the
- * next run says so; it never leaves sound files that look damaged.
+ * Every copy is encrypted anew, so the old checksums are deleted first. An interrupted run leaves intact files without checksums, which the
+ * next run reports, and never intact files that look damaged.
  */
 export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCopies): Promise<void> {
   const directory = `keys/${node}`;
@@ -59,7 +59,7 @@ export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCo
   writer.mended.push(...damaged.map(({ name }) => `${directory}/${name}`));
 }
 
-/** Keys that were replaced or reported as stolen, and those of members that have left for good. @returns the files */
+/** Removes keys that were replaced or reported as stolen, and those of former members. @returns the removed files */
 export async function removeSpentKeys(writer: BackupWriter, authority: Authority): Promise<string[]> {
   const { current, attested } = authority.membership();
   const removed: string[] = [];
@@ -78,7 +78,7 @@ export async function removeSpentKeys(writer: BackupWriter, authority: Authority
   return removed;
 }
 
-/** Their checksums go first, so that a run that is killed here leaves no file that seems to be lost. */
+/** Removes the checksums before the files, so that an interrupted run leaves no file that appears lost. */
 async function removeFiles(writer: BackupWriter, directory: string, names: readonly string[]): Promise<void> {
   const path = join(writer.path, directory);
   const kept = new Map([...verifyChecksums(path).checksums].filter(([name]) => !names.includes(name)));
@@ -98,14 +98,14 @@ export async function nodesWithKeys(path: string): Promise<readonly string[]> {
 const votersAmong = (membership: Membership, nodes: readonly string[]): readonly Member[] =>
   membership.members.filter(({ id, kind }) => kind !== 'standby' && nodes.includes(id));
 
-/** Whether the log keys of these nodes are enough. */
+/** Whether the log keys of these nodes suffice for a recovery. */
 export function allowsRecovery(membership: Membership, nodes: readonly string[]): boolean {
   const voters = votersAmong(membership, nodes);
   const sites = new Set(voters.map(({ site }) => site));
   return voters.length >= membership.quorum && sites.size >= membership.distinctSites;
 }
 
-/** The warning for as long as the copies of log keys would not allow a recovery; null once they do. */
+/** A warning if the copied log keys would not allow a recovery; otherwise null. */
 export function tooFewCopies(membership: Membership, copied: readonly string[]): string | null {
   if (allowsRecovery(membership, copied)) return null;
   const { quorum, distinctSites } = membership;

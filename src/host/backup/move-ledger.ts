@@ -1,4 +1,4 @@
-/** `taad move-ledger`: the ledger of a stopped node goes into another engine, and a person sees how long it takes. */
+/** `taad move-ledger`: moves the ledger of a stopped node to another storage engine, and shows the progress. */
 
 import { moveLedger, type MoveProgress } from '../../store/index.js';
 import { readConfig } from '../config/index.js';
@@ -7,9 +7,10 @@ const TELL_MS = 5_000;
 const MIB = 2 ** 20;
 
 /**
- * To the engine that the configuration asks for, or to LevelDB, which every Node can read.
- * @param tell one line of progress
- * @returns what was done @throws ConfigError, StoreError
+ * Moves the ledger to the configured engine, or else to LevelDB, which every Node version can read.
+ * @param print receives each line of progress
+ * @returns a summary for the user
+ * @throws ConfigError, StoreError
  */
 export async function moveNodeLedger(configFile: string, tell: (line: string) => void): Promise<string> {
   const { node, dataDirectory, storeEngine } = readConfig(configFile);
@@ -30,7 +31,7 @@ export async function moveNodeLedger(configFile: string, tell: (line: string) =>
   );
 }
 
-/** Every few seconds, with what is left at the speed so far. */
+/** Prints the progress every few seconds, with an estimate of the remaining time. */
 function paced(begun: number, tell: (line: string) => void): (progress: MoveProgress) => void {
   let told = begun;
   return ({ done, total }) => {

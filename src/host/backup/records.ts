@@ -1,6 +1,7 @@
 /**
- * How a backup comes on record. `taad backup` holds no key and has no connection, so it leaves a small file in the data directory; the
- * node testifies to it, and removes it when the state machine has answered. A crash in between gives a second record, and never none.
+ * Records backups in the log. `taad backup` has no key and no connection, so it leaves a marker file in the data directory. The node
+ * submits it as a node command, and deletes it once the state machine has answered. A crash in between may duplicate the record, but never
+ * loses it.
  */
 
 import { rm } from 'node:fs/promises';
@@ -18,10 +19,10 @@ import { taiNs } from '../../time/types.js';
 /** The first version of the state machine that knows the record. */
 export const RECORDED_SINCE = 6;
 const LOOK_MS = 1_000;
-/** By the size of the backup, so that they are proposed in the order in which they were made. */
+/** Marker names sort by the size of the backup, so they are proposed in the order in which the backups were made. */
 const NAME = /^made-\d{16}-[0-9a-f]{16}(-keys)?$/;
 
-/** @returns the file, which is gone once the backup is on record */
+/** @returns the marker file, which the node deletes once the backup is recorded */
 export async function leaveForRecord(dataDirectory: string, made: BackupMade): Promise<string> {
   const name = `made-${String(made.size).padStart(16, '0')}-${hexOf(made.head).slice(0, 16)}`;
   const file = join(backupWorkIn(dataDirectory), made.keys ? `${name}-keys` : name);
@@ -69,7 +70,7 @@ export class BackupRecords {
 
   #later(): void {
     if (this.#isClosed) return;
-    // What cannot be read or removed now is looked at again; `taad backup` says that it is not on record.
+    // After an error the next poll retries; meanwhile `taad backup` reports that the backup is not recorded.
     const again = (): void => this.#later();
     this.#timer = setTimeout(() => void this.#look().then(again, again), LOOK_MS).unref();
   }
@@ -85,7 +86,7 @@ export class BackupRecords {
     }
   }
 
-  /** Refused is answered too: the refusal is a record. */
+  /** Resolves with true once the command is accepted or refused, because a refusal is recorded too. */
   #isAnswered(made: BackupMade): Promise<boolean> {
     return new Promise((resolve) =>
       this.#node.testimony.backupMade(made, ({ status }) =>

@@ -1,10 +1,10 @@
 /**
- * `taad recover`: a cluster whose majority is lost for good goes on with one member, whose process is stopped. First its
- * state is looked at and told (`outline`); an administrator orders the recovery over exactly that state, members' keys
- * allow it (taactl recovery …); then it is written behind the log, in one synced batch: a crash leaves all of it or nothing.
+ * `taad recover`: continues a cluster that has permanently lost its majority, from one stopped member. First the member's state is printed
+ * (`outline`). An administrator orders the recovery for exactly that state, and members' keys allow it (taactl recovery …). Then it is
+ * appended to the log in one synced, atomic batch.
  *
- * Refused: a running node (its directory is locked), a suspect one, a directory of another cluster or node, a file that
- * was made for another state or allowed by too few, a node that knows of published records it does not hold, a second run.
+ * It refuses a running node (its directory is locked), a suspect one, a directory of another cluster or node, a file made for another state
+ * or allowed by too few keys, a node that lacks records that it knows to be published, and a second run.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -70,7 +70,7 @@ const CLOCK_TOLERANCE = 3_600n * NS_PER_S;
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;
 
-/** What an administrator orders the recovery over, as YAML for `taactl recovery order`. @throws RecoveryError, StoreError */
+/** The state for which an administrator orders the recovery, as YAML for `taactl recovery order`. @throws RecoveryError, StoreError */
 export async function recoveryOutline(configFile: string): Promise<string> {
   return atRest(configFile, (config, genesis, store, rest) => {
     const { current } = rest.authority.membership();
@@ -101,7 +101,7 @@ export async function recoveryOutline(configFile: string): Promise<string> {
   });
 }
 
-/** Carries a recovery out. @returns what was done, for a person @throws RecoveryError, StoreError */
+/** Carries out a recovery. @returns a summary for the user @throws RecoveryError, StoreError */
 export async function recover(configFile: string, recoveryFile: string): Promise<string> {
   const file = new Uint8Array(readNamedFile(recoveryFile, fileKinds.recovery));
   const recovery = readable(recoveryFile, file);
@@ -110,7 +110,7 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
     const made = recoveryEntries(rest, file, self, genesis, {
       nonce: new Uint8Array(randomBytes(16)),
-      // It cannot be earlier than its order, even if this host's clock is behind.
+      // The recovery must not be dated before its order, even if this host's clock is behind.
       now: later(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
       verifier: nodeVerifier,
     });
@@ -145,7 +145,7 @@ function readable(path: string, file: Uint8Array): Recovery {
   }
 }
 
-/** Whether the file was made for this place and this state, with the reason a person needs. */
+/** Throws a RecoveryError unless the order is current, and was made for this cluster, node and state. */
 async function fitting(
   { order }: Recovery,
   config: NodeConfig,
@@ -170,7 +170,7 @@ async function fitting(
   }
   const steps = rest.authority.membershipSteps(rest.size);
   if (steps.some((step) => equalBytes(step.order.statement, order.statement))) {
-    // That run may have been killed at its very end.
+    // The earlier run may have been killed just before this last step.
     await noteRecovered(config.dataDirectory);
     throw new RecoveryError('RECOVERY_DONE', 'this recovery was carried out here before; start the node');
   }
@@ -211,7 +211,7 @@ function orderIn(statement: Uint8Array): ReturnType<typeof decodeRecoveryOrder> 
   }
 }
 
-/** Opens the directory of a stopped node, which locks it, and works on what it holds. */
+/** Opens and locks the data directory of a stopped node, and runs `work` on its contents. */
 async function atRest<T>(
   configFile: string,
   work: (config: NodeConfig, genesis: Genesis, store: DataDirectory, rest: LogAtRest) => Promise<T>,
@@ -245,7 +245,7 @@ async function atRest<T>(
   }
 }
 
-/** The state that everything in the log makes, committed or not. */
+/** The state that results from applying every entry in the log, committed or not. */
 export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise<LogAtRest> {
   const log = await asked<LogImage>((done) => store.log.load(done));
   const image = await asked<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
@@ -280,7 +280,7 @@ export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise
   return { authority, size, lastIndex: log.lastIndex, lastTerm, lastTime, hardState: log.hardState };
 }
 
-/** What was published and is not here may be with somebody: going on without it would contradict receipts. */
+/** Refuses if published records are missing here: somebody may hold receipts for them, which the recovery would contradict. */
 async function requireNothingBeyond(store: DataDirectory, size: number): Promise<void> {
   const note = await asked<Uint8Array | null>((done) => store.ledger.newestCheckpoint(done));
   const published = note === null ? 0 : (readCheckpoint(note)?.checkpoint.size ?? 0);

@@ -1,6 +1,6 @@
 /**
- * A backup cannot know what was published after it. Others do: auditors keep checkpoints, every receipt of a TSA holds one, and so does
- * every other backup. Each is either contained in the restored log, or newer, or the proof that this is another history.
+ * Compares a backup with checkpoints from elsewhere (auditors, receipts of TSAs, other backups), because a backup cannot know what was
+ * published after it. Each is contained in the restored log, is newer, or proves that the histories differ.
  */
 
 import { statSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { decodeReceipt } from '../../verify/log/receipt.js';
 import { BackupError } from './source.js';
 
 export interface Witnessed extends Checkpoint {
-  /** The file. */
+  /** The name of the file. */
   readonly name: string;
   readonly note: Uint8Array;
 }
@@ -45,8 +45,9 @@ async function noteIn(name: string): Promise<Uint8Array> {
 }
 
 /**
- * @param isLost nobody else has what is newer
- * @returns a line for each @throws BackupError for one that is false, or that contradicts the backup
+ * @param isLost true in a recovery, where no other node has the newer records
+ * @returns one line of output for each checkpoint
+ * @throws BackupError if a checkpoint is invalid or contradicts the backup
  */
 export async function compareWitnessed(
   all: readonly Witnessed[],

@@ -1,7 +1,7 @@
 /**
- * `taad restore`: a new data directory from a backup, of which nothing is believed that the configured genesis does not prove. It is never
- * the node that was: that one may have voted and signed since. So it either joins under a new name, or, when all is lost, is the survivor
- * of a recovery (./recover.ts), before which it does not start.
+ * `taad restore`: creates a data directory from a backup, trusting only what the configured genesis proves. The result is never the
+ * original node, which may have voted and signed since. It either joins under a new name or, if every site is lost, becomes the survivor of
+ * a recovery (./recover.ts), and does not start before that.
  */
 
 import { join, resolve } from 'node:path';
@@ -39,7 +39,7 @@ export interface RestoreOptions {
   readonly checkpoints: readonly string[];
 }
 
-/** @throws ConfigError, StoreError, BackupError; then there is no data directory */
+/** @throws ConfigError, StoreError, BackupError; no data directory is left behind */
 export async function restore(options: RestoreOptions, tell: Telling): Promise<void> {
   const config = readConfig(options.configFile);
   const { genesisBytes, genesis: verified } = readGenesis(config);
@@ -78,7 +78,7 @@ export async function provenBackup(
   return { backup, state: provenState(backup, genesis) };
 }
 
-/** @throws StoreError; then there is no data directory */
+/** @throws StoreError; no data directory is left behind */
 export function restoreInto(
   place: Omit<RestoredOptions, 'genesisBytes'>,
   backup: Backup,
@@ -87,7 +87,7 @@ export function restoreInto(
 ): Promise<void> {
   return createRestored({ ...place, genesisBytes: backup.genesis }, async (directory) => {
     await reading(backup, copyBackup(backup, state, directory, progress));
-    // A node whose log is not empty would take a missing memory of its clock for lost, and wait for an operator.
+    // A node with a non-empty log would treat a missing clock memory file as lost, and wait for an operator.
     await beginMemory(join(layoutOf(place.path).clock, 'memory'));
   });
 }
@@ -104,7 +104,7 @@ function needsRecovery({ node, join: joins }: NodeConfig, { authority }: Publish
   );
 }
 
-/** What the tree does not bear out is damage of the backup. */
+/** Reports data that does not match the tree as damage to the backup. */
 async function reading<T>({ path }: Backup, work: Promise<T>): Promise<T> {
   try {
     return await work;
@@ -128,7 +128,7 @@ async function copyBackup(
   const { kept, bodies, documents } = backup.head;
   const write = (writes: Partial<LedgerWrites>): Promise<void> =>
     asked((done) => directory.ledger.write({ ...NOTHING, ...writes }, done));
-  // First, because its version says whether bundles are compressed.
+  // The state is written first, because its version decides whether bundles are compressed.
   await write(kept === null ? { image } : { image, kept });
   for (let index = 0; (index + 1) * TILE_WIDTH <= image.size; index++) {
     const leaves = await asked<readonly Uint8Array[]>((done) =>
@@ -158,7 +158,7 @@ async function copyBackup(
   await copyLog(state, directory);
 }
 
-/** All of it is committed, and nobody has a vote of this directory. */
+/** Writes the Raft log with all entries committed and no vote cast. */
 async function copyLog({ base, entries }: PublishedState, { log }: DataDirectory): Promise<void> {
   const persist = (batch: LogBatch): Promise<void> => asked((done) => log.persist(batch, done));
   const upToEntry = ({ index, term }: Pick<typeof base, 'index' | 'term'>) => ({

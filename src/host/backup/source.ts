@@ -1,4 +1,4 @@
-/** What a backup is made of: the newest published state of a node, taken from its data directory while it runs. */
+/** Reads the input of a backup: the newest published state of a running node, from its data directory. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { decodeKept } from '../../audit/kept-snapshot.js';
@@ -35,13 +35,13 @@ export interface BackupSource {
 
 const authorityDeps = { verifier: nodeVerifier, statements: statementCodec };
 
-/** Together they outlast the two seconds within which a cluster publishes what it has committed. */
+/** Together the attempts outlast the two seconds within which a cluster publishes what it has committed. */
 const ATTEMPTS = 6;
 const PAUSE_MS = 1_000;
 
 /**
- * A node moves on while it is read, so what does not fit is read again. That goes also for a document that the state names and the node
- * lacks: it may just have been erased, by a record that is published in a moment.
+ * The node keeps writing while it is read, so an inconsistent read is retried. So is a read that lacks a document that the state names: a
+ * record that is not published yet may just have erased it.
  * @throws StoreError, BackupError
  */
 export async function withSource<T>(
@@ -81,7 +81,7 @@ async function sourceIn(node: RunningNode, store: LedgerStore, genesis: Genesis)
   if (checkpoint === null) throw notYet('knows of no published checkpoint');
   const encoded = await asked<Uint8Array | null>((done) => store.loadKept(done));
   const kept = encoded === null ? null : decodeKept(encoded);
-  // After the ledger: the log then has all that the checkpoint speaks of.
+  // The log is read after the ledger, so that it has every entry that the checkpoint covers.
   const entries = await node.entriesAfter(kept?.index ?? 0);
   const verdict = provePublished({ kept, entries, checkpoint }, genesis, store, authorityDeps);
   if (!verdict.ok) throw notYet(`does not hold what is published (${verdict.fault})`);
@@ -89,7 +89,7 @@ async function sourceIn(node: RunningNode, store: LedgerStore, genesis: Genesis)
   return { state: verdict.state, kept: kept === null ? null : encoded, store, documents };
 }
 
-/** The same from a backup. @throws StoreError BACKUP_DAMAGED */
+/** Verifies and returns the published state in a backup. @throws StoreError BACKUP_DAMAGED */
 export function provenState(backup: Backup, genesis: Genesis): PublishedState {
   const { entries, checkpoint } = backup.head;
   const kept = backup.head.kept === null ? null : decodeKept(backup.head.kept);

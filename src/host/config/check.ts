@@ -1,6 +1,6 @@
 /**
- * `taad --check-config`: everything that can be said of a configuration without starting, first of all which site's loss stops the
- * service. Members change after the birth: they are those of the data directory where there is one.
+ * `taad --check-config`: checks a configuration without starting the node, and reports which site's loss would stop the service. The
+ * members are read from the data directory if there is one, because they change after the bootstrap.
  */
 
 import { isIPv6, SocketAddress } from 'node:net';
@@ -47,8 +47,9 @@ export async function checkConfiguration(file: string): Promise<string> {
 }
 
 /**
- * A node starts with such a list, as it always has, and warns of each peer that it does not reach: one wrong line must not keep a member
- * down after an upgrade. @throws ConfigError
+ * Rejects duplicate peers. A starting node only warns of peers that it cannot reach, because one wrong line must not keep a member down
+ * after an upgrade.
+ * @throws ConfigError
  */
 function requireDistinctPeers(file: string, { node, listen, peers, join }: NodeConfig): void {
   const members = [{ node, address: listen.peers, clock: listen.peerClock }, ...peers];
@@ -79,8 +80,8 @@ function canonicalAddress({ host, port }: HostPort): string {
 }
 
 /**
- * What the start would say of the storage engine. A directory that cannot be read is told with the members.
- * @throws StoreError when it would be refused
+ * The message that a start would log about the storage engine. An unreadable directory is reported by `membersOf`.
+ * @throws StoreError if the start would be refused
  */
 async function engineNotice({ dataDirectory, storeEngine }: NodeConfig): Promise<string | null> {
   const recorded = await recordedEngine(dataDirectory).catch(() => null);
@@ -89,7 +90,7 @@ async function engineNotice({ dataDirectory, storeEngine }: NodeConfig): Promise
 
 interface KnownMembers {
   readonly membership: Membership;
-  /** Who says so. */
+  /** Where the membership was read from, as a phrase for the output. */
   readonly source: string;
 }
 
@@ -99,7 +100,7 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
   try {
     if ((await recordedEngine(dataDirectory)) === null)
       return { membership: born, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
-    // The ledger may be larger than everything else on this host: nothing of it is copied for a question.
+    // Opened without a copy, because the ledger may be larger than everything else on this host.
     const store = await openForInspection(dataDirectory, 'beside');
     try {
       const { authority } = await logAtRest(store, genesis);
@@ -108,7 +109,7 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
       await store.close();
     }
   } catch (error) {
-    // The node runs, or its directory is damaged: the start says what to do. Here the genesis must do.
+    // The node is running, or its directory is damaged (a start would give the remedy). Fall back to the genesis.
     if (!(error instanceof StoreError) && !(error instanceof RecoveryError)) throw error;
     return {
       membership: born,

@@ -1,4 +1,4 @@
-/** The section `clock` of the configuration: where the time comes from, who watches it, and the clock of the host. */
+/** The `clock` section of the configuration: reference and monitor sources, and the host's clock. */
 
 import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
@@ -22,7 +22,7 @@ import type { Section } from './section.js';
 export interface HostClockConfig {
   /** Command interface of the host's chronyd. */
   readonly chronyd: HostPort;
-  /** Its configuration file. */
+  /** Path of chronyd's configuration file. */
   readonly configuration: string;
 }
 
@@ -33,7 +33,7 @@ export interface ClockConfig {
   readonly rhoFloorPpb: number;
   /** The node's leap-seconds.list; null for the table that the program was built with. */
   readonly leapSeconds: string | null;
-  /** Null in a laboratory that does not ask for it: the clock of its host is nobody's business. */
+  /** Null in a laboratory that does not configure it; the host's clock is not checked then. */
   readonly hostClock: HostClockConfig | null;
   /** Other servers that keep logs: the daily report compares their clocks with the TAA clock. */
   readonly otherServers: readonly { readonly name: string; readonly address: HostPort }[];
@@ -68,7 +68,7 @@ export function readClock(clock: Section, lab: boolean): ClockConfig {
   };
 }
 
-/** By the words of the clock itself, which would refuse them when it starts. */
+/** Runs the clock's own validation of sources, which would otherwise fail at its start. */
 function requireUsable(clock: Section, sources: readonly ClockSourceOptions[]): void {
   try {
     checkSources(sources);
@@ -77,7 +77,7 @@ function requireUsable(clock: Section, sources: readonly ClockSourceOptions[]): 
   }
 }
 
-/** Each source has the whole budget of its profile, and NICT asks for no more than that in all. */
+/** Each source gets the whole polling budget of its profile, and NICT allows only that much in total. */
 function requireOneBudget(
   clock: Section,
   profile: ProfileName,
@@ -92,7 +92,7 @@ function requireOneBudget(
   );
 }
 
-/** With too few addresses the clock would be acquiring for ever. How many a name has is known only when the node runs. */
+/** With too few addresses the clock would be acquiring for ever. Host names are not checked, because they resolve only at run time. */
 function requireAddresses(
   clock: Section,
   profile: ProfileName,
@@ -155,7 +155,7 @@ function readSource(source: Section): ClockSourceOptions {
   return { ...options, ...(refid === null ? {} : { refid }), ...(key === null ? {} : { key }) };
 }
 
-/** Several servers that are one source: they are asked in turn and share its budget. */
+/** Several servers that form one source: they are polled in turn and share its budget. */
 function readAddresses(source: Section): { readonly host: readonly string[]; readonly port: number } {
   const servers = source.texts('addresses').map(parseHostPort);
   const port = servers[0]?.port ?? 0;
@@ -205,7 +205,9 @@ function readChronyd(source: Section): ClockSourceOptions {
   };
 }
 
-/** The certificate of the server is checked against this name, and the system would complete half an address to another one. */
+/**
+ * Rejects a partial IP address: the server's certificate is checked against this name, and the system would expand it to another address.
+ */
 function readServerName(nts: Section): string {
   const name = nts.text('server');
   if (isIP(name) !== 0 || !endsInNumber(name)) return name;
@@ -225,7 +227,7 @@ function readOf(section: Section, key: string, read: (path: string) => string): 
   }
 }
 
-/** A shared key never stands in the configuration itself: `id`, and a file with 32 or 64 hexadecimal digits. */
+/** A shared key is never in the configuration itself, which gives only its `id` and a file with 32 or 64 hexadecimal digits. */
 function readKey(section: Section): NtpKey {
   section.allow(['id', 'file']);
   const id = section.integer('id', 1, 65_535);

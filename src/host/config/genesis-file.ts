@@ -1,4 +1,4 @@
-/** The genesis that a configuration names, and whether the two fit each other: what can be said before anything is started. */
+/** Reads the genesis that a configuration names, and checks that the two agree before anything is started. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import type { NodeConfig } from './index.js';
 import { ConfigError } from './section.js';
 import { operatorMessage } from '../process/failure.js';
 
-/** From the genesis to the first start of its members. */
+/** The longest time allowed between the genesis and the first start of its members. */
 const BIRTH_WITHIN_DAYS = 30;
 
 /** @throws ConfigError when it is missing, damaged or not signed by those it names */
@@ -48,7 +48,7 @@ export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): v
         `node ${config.node} is named in the genesis and was born with the cluster; remove "join"`,
       );
     }
-    // Members come and go after the birth; only then does the genesis say who they are.
+    // Members change after the bootstrap, so the genesis is authoritative only at the first start.
     if (!existsSync(join(config.dataDirectory, 'VERSION'))) {
       requireFirstPeers(config, names);
       requireRecent(config, genesis);
@@ -66,8 +66,8 @@ export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): v
 }
 
 /**
- * Where *all* data directories were emptied, nobody is left who knows better: the members would begin a second log under the same
- * name, and sign it with the same keys.
+ * Refuses to bootstrap from an old genesis. If *all* data directories were emptied, the members would otherwise begin a second log under
+ * the same name, and sign it with the same keys.
  */
 function requireRecent(config: NodeConfig, { createdAt, taiMinusUtc }: Genesis): void {
   const created = Number(createdAt / NS_PER_S) - taiMinusUtc;

@@ -1,6 +1,6 @@
 /**
- * The configuration file of `taad`: YAML, every key named here, unknown keys are errors. What could change a verdict
- * or a record is replicated policy and has no key in this file.
+ * Reads the YAML configuration file of `taad`; unknown keys are errors. Settings that could change a verdict or a record are replicated
+ * policy, and have no key in this file.
  */
 
 import { isIPv4 } from 'node:net';
@@ -14,9 +14,9 @@ import type { HostPort } from '../../wire/host-port.js';
 export interface StoreUpkeep {
   /** Entries at the log's end that are not trimmed, unless they take more than 256 MiB. */
   readonly keepEntries: number;
-  /** Trimmed when this many MiB can go … */
+  /** The log is trimmed when this many MiB can be removed. */
   readonly trimMiB: number;
-  /** … or after this long, if anything can. Unit: s. */
+  /** The log is also trimmed after this many seconds, if anything can be removed. */
   readonly trimSeconds: number;
   /** The ledger is made durable this often. Unit: s. */
   readonly syncSeconds: number;
@@ -48,13 +48,13 @@ export interface NodeConfig {
     readonly clients: HostPort;
     readonly administration: HostPort;
     readonly metrics: HostPort | null;
-    /** UDP, for comparing clocks with the peers. Default: host and number of `peers`. */
+    /** UDP, for comparing clocks with the peers. Default: host and port of `peers`. */
     readonly peerClock: HostPort;
   };
   readonly peers: readonly {
     readonly node: string;
     readonly address: HostPort;
-    /** UDP. Default: host and number of `address`. */
+    /** UDP. Default: host and port of `address`. */
     readonly clock: HostPort;
   }[];
   readonly timing: 'lan' | 'wan';
@@ -102,7 +102,7 @@ export function parseConfig(file: string, text: string): NodeConfig {
     lab,
     join: root.boolean('join', false),
     listen: readListen(root.section('listen')),
-    // All sites can have the same list: nobody is their own peer.
+    // The node's own entry is dropped, so that all sites can use the same list.
     peers: root
       .list('peers')
       .map(readPeer)
@@ -174,7 +174,7 @@ function readListen(listen: Section): NodeConfig['listen'] {
   };
 }
 
-/** Two listeners on one TCP port: the second would fail only when the node starts. */
+/** Rejects two listeners on one TCP port, which would otherwise fail only when the node starts. */
 function refuseSharedPorts(listen: Section): void {
   const taken: (HostPort & { readonly key: string })[] = [];
   for (const key of ['peers', 'clients', 'administration', 'metrics']) {
@@ -189,6 +189,6 @@ function refuseSharedPorts(listen: Section): void {
   }
 }
 
-/** `::` takes the addresses of IPv4 as well. */
+/** `::` also binds all IPv4 addresses. */
 const overlap = (a: string, b: string): boolean =>
   a === b || [a, b].includes('::') || (isIPv4(a) && isIPv4(b) && [a, b].includes('0.0.0.0'));

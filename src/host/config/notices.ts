@@ -1,4 +1,4 @@
-/** The section `notices` of the configuration: how subscribers are told. Whom and what, the log says. */
+/** The `notices` section of the configuration: how notices are delivered. Their recipients and contents come from the log. */
 
 import { contactFault } from '../../authority/subscribers/details.js';
 import type { HostPort } from '../../wire/host-port.js';
@@ -30,15 +30,15 @@ export interface SmtpConfig {
 }
 
 export interface NoticeConfig {
-  /** Whom subscribers ask, as it stands in every message; null: nobody is named. */
+  /** The contact that every message names for questions; null for none. */
   readonly contact: string | null;
   /** Name of the Time Assessment Authority on the reports that it sends; null: that of the cluster. */
   readonly issuer: string | null;
-  /** Null: e-mail waits until a node with a mail server leads. */
+  /** If null, e-mail waits until a node with a mail server is leader. */
   readonly smtp: SmtpConfig | null;
   /** `ca`: file with roots that are trusted beside the public ones, for subscribers' servers and the proxy. */
   readonly webhook: { readonly ca: string | null };
-  /** Who hears of entries of the register that are due. Without a name: of those of everybody else. */
+  /** Recipients of reminders about due register entries. One without a name receives those of everybody who is not listed. */
   readonly staff: readonly { readonly name: string | null; readonly email: string }[];
 }
 
@@ -117,7 +117,7 @@ export const senderAddress = (sender: string): string => sender.replace(/^.*<|>$
 export const sendsCredentialsInClear = (smtp: SmtpConfig | null): boolean =>
   smtp?.tls === 'none' && (smtp.accountFile !== null || smtp.oauth2 !== null);
 
-/** Sentences with their remedies, for the journal, `taactl status` and `taad --check-config`. */
+/** Warnings with their remedies, for the logger, `taactl status` and `taad --check-config`. */
 export function noticeConfigWarnings({ smtp }: NoticeConfig): readonly string[] {
   if (!sendsCredentialsInClear(smtp)) return [];
   const secret = smtp?.oauth2 === null ? 'password' : 'access token';

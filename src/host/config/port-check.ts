@@ -1,6 +1,6 @@
 /**
- * Opens the listeners for a moment, before anything runs. A start that fails is repeated for ever: each time the clock would ask its
- * references, and leave records behind that nobody commits, until there is no room for those that matter.
+ * Binds the listen ports briefly before anything else runs. A failing start is restarted endlessly, and each time the clock would poll its
+ * references and spool records that are never committed, until the spool is full.
  */
 
 import { createServer, isIP } from 'node:net';
@@ -12,7 +12,7 @@ import type { NodeConfig } from './index.js';
 export async function tryListeners(listen: NodeConfig['listen']): Promise<void> {
   const { peers, clients, administration, metrics } = listen;
   for (const [name, address] of Object.entries({ peers, clients, administration, metrics })) {
-    // A host name may have several addresses, and one is enough: whether it has, the listener itself will tell.
+    // Host names are left to the real listener: a name may have several addresses, and one usable address is enough.
     if (address !== null && isIP(address.host) !== 0) await tryListener(name, address);
   }
 }

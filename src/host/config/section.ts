@@ -1,4 +1,4 @@
-/** The configuration file as sections of keys: what is read from it is checked, and errors name the line. */
+/** Typed, validating access to the sections of the configuration file. Errors name the line. */
 
 import { dirname, isAbsolute, join } from 'node:path';
 import { readLength } from '../../files/written-length.js';
@@ -7,7 +7,7 @@ import { readYaml, YamlError, type YamlText } from '../../files/yaml-text.js';
 import { NS_PER_S } from '../../time/types.js';
 import { hostPortFault, parseHostPort, type HostPort } from '../../wire/host-port.js';
 
-/** An error of the person who wrote the file: names the place, the cause and the remedy. */
+/** A mistake in the configuration. The message names the place, the cause and the remedy. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code = 'CONFIG_INVALID';
@@ -24,7 +24,7 @@ export function rootSection(file: string, text: string): Section {
   }
 }
 
-/** Walks the parsed document, collecting one error at a time with the line it stands on. */
+/** One map of the parsed document. Its getters throw at the first error, with the line number. */
 export class Section {
   readonly #file: string;
   readonly #yaml: YamlText;
@@ -73,7 +73,7 @@ export class Section {
     return this.has(key) ? this.text(key) : null;
   }
 
-  /** A path; relative ones count from the folder of the configuration file. */
+  /** A path. A relative one is resolved against the folder of the configuration file. */
   path(key: string): string {
     const value = this.text(key);
     return isAbsolute(value) ? value : join(dirname(this.#file), value);
@@ -146,7 +146,6 @@ export class Section {
     return new Section(this.#file, this.#yaml, [...this.#path, key], this.#values.get(key));
   }
 
-  /** A list of texts. */
   texts(key: string): readonly string[] {
     const value = this.#values.get(key);
     const texts = Array.isArray(value)

@@ -1,4 +1,4 @@
-/** Tells the operator why notices wait: in the journal when a cause first appears, and in `taactl status` for as long as it lasts. */
+/** Reports why notices are not delivered: as a log event when a cause first appears, and in `taactl status` while it lasts. */
 
 import type { Contact } from '../../authority/subscribers/details.js';
 import type { NoticeSent } from '../../authority/commands/node-commands.js';
@@ -70,7 +70,7 @@ export class DeliveryAlarms {
     this.#callOff('this node no longer leads; the new leader sends the notices that wait');
   }
 
-  /** A permanent refusal is an alarm too: the subscriber has not been told, and nothing more is tried. */
+  /** A permanent refusal raises an alarm too: the subscriber has not been notified, and there is no further attempt. */
   refused({ subscriber, contact, notice }: Recipient, reply: string): void {
     this.#notifier.notify({
       severity: 'alarm',

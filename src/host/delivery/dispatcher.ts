@@ -1,7 +1,7 @@
 /**
- * Delivers notices to the contacts of subscribers. Only the leader sends; its successor continues from what the log says. So a message
- * may be sent twice, with the same number, and none is left out. Each contact gets its notices in order. A failed attempt is repeated
- * after pauses that grow to an hour, for as long as the notice is owed, unless the recipient itself is refused permanently.
+ * Delivers notices to the contacts of subscribers. Only the leader sends, and its successor continues from the log, so a message may be
+ * sent twice (with the same number) but is never lost. Each contact gets its notices in order. Failed attempts are retried with a backoff
+ * of up to an hour until the notice expires, unless the recipient is refused permanently.
  */
 
 import type { Contact, SubscriberDetails } from '../../authority/subscribers/details.js';
@@ -21,7 +21,7 @@ export interface DispatcherHost {
   readonly subscribers: () => ReadonlyMap<string, object>;
   /** Leaf of the newest notice. */
   readonly newest: () => number | undefined;
-  /** The number that subscribers see. It differs from the leaf after a recovery, which uses leaves again. */
+  /** The number that subscribers see. It differs from the leaf after a recovery, which reuses leaf indexes. */
   readonly numberOf: (leaf: number) => number;
   readonly mailbox: (subscriber: string) => Mailbox;
   readonly details: (hash: Uint8Array) => Promise<SubscriberDetails | null>;
@@ -36,21 +36,21 @@ export interface DispatcherHost {
 type Way = Contact['way'];
 
 const POLL_MS = 1_000;
-/** For each transport, so that a mail server that takes minutes to answer holds up no webhook. */
+/** The limit is per transport, so that a slow mail server holds up no webhook. */
 const MAX_IN_FLIGHT = 8;
-/** Then an hour. Greylisting lets a second attempt through after some minutes. */
+/** Later retries are an hour apart. Greylisting lets a second attempt through after some minutes. */
 const BACKOFF_MS = [60_000, 120_000, 300_000, 600_000, 1_200_000] as const;
-/** A mistaken Retry-After must not use up the 30 days for which a notice is owed. */
+/** A mistaken Retry-After must not use up the 30 days until a notice expires. */
 const MAX_RETRY_AFTER_MS = DAY_MS;
-/** A transport that is unavailable comes back for everybody at once, so it is tried more often than a contact. */
+/** An unavailable transport recovers for all contacts at once, so it is retried more often than a single contact. */
 const MAX_OUTAGE_BACKOFF_MS = 300_000;
 /** A restart of the mail server is over before this many attempts have failed. */
 const OUTAGE_ALARM_FAILURES = 3;
-/** A failure that could pass by itself raises the alarm when it has lasted this long. */
+/** A transient failure raises the alarm when it has lasted this long. */
 const OVERDUE_MS = HOUR_MS;
 /** A record, a subscriber's details or a report that this node lacks is written or fetched within seconds. */
 const DATA_RETRY_MS = 2_000;
-/** After this long an e-mail goes without its attachments: the notice of a stop or a stolen key may wait behind it. */
+/** After this long an e-mail is sent without its attachments, because a notice of a stop or a stolen key may be queued behind it. */
 const FILES_TIMEOUT_MS = 300_000;
 /** A deferral is recorded when its cause changes, but a server that answers differently each time must not fill the log. */
 const MAX_DEFERRALS_A_DAY = 8;
@@ -77,11 +77,11 @@ interface Lane {
   unreadableSince: number | null;
 }
 
-/** The lanes of one subscriber. They are dropped when its details change. */
+/** The delivery states of one subscriber's contacts. They are dropped when its details change. */
 interface Queue {
   readonly details: string;
   readonly lanes: readonly Lane[];
-  /** Thousands of notices may wait for others: the subscriber is skipped until `until`, or until one of the other two changes. */
+  /** Keeps polls cheap while thousands of notices wait: the subscriber is skipped until `until`, or until `state` or `newest` changes. */
   idle: { readonly state: object; readonly newest: number | undefined; readonly until: number } | null;
 }
 
@@ -158,7 +158,7 @@ export class Dispatcher {
     this.#alarms.update(this.#failing());
   }
 
-  /** Ends the pauses of a transport, because it has just been seen to work. */
+  /** Cancels the backoff of a transport that has just been seen to work. */
   retryNow(way: Way): void {
     this.#outages.delete(way);
     for (const queue of this.#queues.values()) {
@@ -187,7 +187,7 @@ export class Dispatcher {
     if (details === null) return Infinity;
     const due = queue.lanes.map((lane, contact) => {
       const notice = contacts[contact]?.find(({ leaf }) => leaf >= lane.next)?.leaf;
-      // A notice that has lapsed waits no longer.
+      // An expired notice no longer counts as a failure.
       if (notice === undefined) lane.failure = null;
       if (notice === undefined || this.#inFlight.has(lane)) return Infinity;
       if (lane.notBefore > this.#now()) return lane.notBefore;
@@ -216,7 +216,7 @@ export class Dispatcher {
   async #attempt(target: Target, lane: Lane): Promise<void> {
     const details = await this.#host.details(target.details);
     const contact = details?.contacts[target.contact];
-    // Erased, or not on this node yet.
+    // The details were erased, or have not reached this node yet.
     if (details === null || contact === undefined) {
       this.#awaitRecord(target, lane);
       return;
@@ -295,7 +295,7 @@ export class Dispatcher {
     lane.notBefore = notBefore;
   }
 
-  /** The log gets the first failure, each change of its cause, and one reminder a day. */
+  /** Defers the notice. The log records the first failure, each change of its cause, and one reminder a day. */
   #defer(target: Target, lane: Lane, failure: Omit<Waiting, keyof Target>): void {
     const [now, { reply }] = [this.#now(), failure];
     lane.failure = { ...target, ...failure, since: lane.failure?.since ?? now };
@@ -305,7 +305,7 @@ export class Dispatcher {
     this.#enqueueResult(target, 'deferred', reply);
   }
 
-  /** Nothing can be sent without the notice and the address, so their lasting absence is an alarm. */
+  /** Waits for the notice or the address to become readable, and raises an alarm if that takes too long. */
   #awaitRecord(target: Target, lane: Lane): void {
     this.#awaitData(lane);
     if (this.#now() - (lane.unreadableSince ??= this.#now()) < FILES_TIMEOUT_MS) return;

@@ -16,7 +16,7 @@ export interface HttpRequest {
   readonly body?: Uint8Array;
   /** The rest of a longer response body is not read. */
   readonly maxResponseBytes: number;
-  /** Ends the whole exchange, from the connection to the last byte. */
+  /** Aborts the whole exchange, from the connection to the last byte. */
   readonly signal: AbortSignal;
   /** Trusted roots in PEM; undefined for those of Node. */
   readonly ca?: string[] | undefined;
@@ -56,8 +56,8 @@ async function routeTo(url: URL, { ca, signal, variables }: HttpRequest): Promis
   const proxy = proxyFor(url, variables);
   if (proxy === null) return { agent: false, ca };
   const tunnel = await openTunnel(proxy, url, { ca, signal });
-  // Node 24 and 26 hang up on a connected socket that has unread bytes, which a fast server's TLS handshake can be by the time the request
-  // takes the socket. They do not look inside a plain stream.
+  // Node 24 and 26 hang up on a connected socket with unread bytes, which a fast server's TLS handshake can leave before the request takes
+  // the socket. Wrapping the tunnel in a plain stream avoids that check.
   const socket = Duplex.from({ readable: tunnel, writable: tunnel });
   const host = hostOf(url);
   // RFC 6066 §3 allows no IP address as the server name. The certificate is checked against `host` in both cases.

@@ -1,4 +1,4 @@
-/** The delivery of notices on a running node: connects the dispatcher to the node, and to the transports that the configuration names. */
+/** Sets up the delivery of notices: connects the dispatcher to the node and to the configured transports. */
 
 import { noticeTime } from '../../authority/subscribers/outbox.js';
 import type { Authority } from '../../authority/api.js';
@@ -14,7 +14,7 @@ import { SmtpTransport } from './smtp.js';
 import { WebhookTransport } from './webhook.js';
 
 export interface Delivery {
-  /** For `taactl status`: weak settings, and on the leader why notices wait. */
+  /** For `taactl status`: insecure settings and, on the leader, why notices are waiting. */
   readonly warnings: readonly string[];
   /** @param to null for the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
@@ -77,8 +77,8 @@ const hostOf = (core: NodeCore, reports: ReportMail): DispatcherHost => ({
 });
 
 /**
- * The age of the oldest notice that is still owed to a contact, in ns; 0 if none is. It is read from the replicated state, so every node
- * knows it, and neither a restart nor a new leader resets it.
+ * The age of the oldest notice that is still queued for a contact, in ns; 0 if there is none. It comes from replicated state, so it is the
+ * same on every node and survives restarts and changes of leader.
  */
 export function oldestWaitingAge(authority: Pick<Authority, 'subscribers' | 'mailbox'>, now: bigint): bigint {
   let oldest = now;

@@ -1,4 +1,6 @@
-/** `taactl notice test`: this node sends one real message, because servers reject a sender or a quota only after its content. */
+/**
+ * `taactl notice test`: sends one real message, because servers may reject a sender or enforce a quota only after receiving the content.
+ */
 
 import { randomUUID } from 'node:crypto';
 import type { MailTestResult } from '../../rpc/backend.js';
@@ -10,7 +12,7 @@ import { classifySmtpError, statusCodes } from './smtp-errors.js';
 /** A person waits for the result, so this is shorter than the timeouts for notices. */
 const TIMEOUT_MS = 60_000;
 
-/** Uses a connection of its own, and so reads the files anew. Never rejects. @param to null for the sender's own address */
+/** Uses a new connection, and so reads the credential files again. Never rejects. @param to null for the sender's own address */
 export async function sendTestMail(
   smtp: SmtpConfig | null,
   { cluster, node }: { readonly cluster: string; readonly node: string },

@@ -1,4 +1,4 @@
-/** Describes failed connections for the audit log and the journal. */
+/** Describes failed connections for the audit log and the logger. */
 
 import { safeText } from '../../base/safe-text.js';
 
@@ -15,7 +15,7 @@ const summaries: readonly (readonly [RegExp, string])[] = [
   [/ECONNRESET|EPIPE|closed/i, 'connection closed'],
 ];
 
-/** At most 20 characters, without host names. */
+/** A summary of at most 20 characters, without host names. */
 export function networkErrorSummary(error: unknown): string {
   const { code = '', name = '' } = error as Partial<NodeJS.ErrnoException>;
   const text = `${code} ${name} ${errorText(error)}`;

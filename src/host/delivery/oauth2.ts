@@ -23,7 +23,7 @@ export class TokenError extends Error {
 
 export interface AccessToken {
   readonly token: string;
-  /** How long it may be used again; 0 if the endpoint does not say. */
+  /** How long the token may be reused; 0 if the endpoint gives no lifetime. */
   readonly reusableMs: number;
 }
 

@@ -13,7 +13,7 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 export class ProxyError extends Error implements Pick<Failure, 'reply'> {
   override readonly name = 'ProxyError';
   readonly reply: string;
-  /** It will fail again until the operator changes the variable or the proxy's rules. */
+  /** True if the failure lasts until the operator changes the variable or the proxy's rules. */
   readonly isPermanent: boolean;
 
   constructor(summary: string, message: string, isPermanent: boolean) {
@@ -31,7 +31,7 @@ const variable = (variables: Variables, name: string): string =>
 export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]$/, '$1');
 
 /**
- * Null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.
+ * The proxy to use, or null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.
  * @throws ProxyError if HTTPS_PROXY is not the URL of an HTTP proxy
  */
 export function proxyFor(target: URL, variables: Variables): URL | null {

@@ -1,4 +1,4 @@
-/** The files that go with the e-mail about a monthly report: its pages, its table, and the report itself with its receipt. */
+/** Builds the attachments of the e-mail about a monthly report: PDF, CSV, and the report itself with its receipt. */
 
 import { X509Certificate } from 'node:crypto';
 import type { DetachedBody } from '../../audit/types.js';
@@ -21,7 +21,7 @@ import type { NamesWanted } from '../reporting/report-worker.js';
 
 type Files = readonly Attachment[] | null;
 
-/** The contacts of a subscriber get theirs at about the same time, and one rendering serves them all. */
+/** The contacts of a subscriber are mailed at about the same time, so one rendering is cached for all of them. */
 const KEPT_MS = 60_000;
 
 export class ReportMail {
@@ -37,7 +37,7 @@ export class ReportMail {
     this.#issuer = issuer;
   }
 
-  /** None for other letters. Null while this node lacks the report or its receipt. Never rejects. */
+  /** The attachments; empty for other topics, and null while this node lacks the report or its receipt. Never rejects. */
   filesOf({ notice, topic }: Letter, to: SubscriberDetails): Promise<Files> {
     if (topic !== 'reportMade') return Promise.resolve([]);
     const key = `${notice} ${to.language} ${to.name}`;
@@ -60,13 +60,13 @@ export class ReportMail {
   async #make(notice: number, to: SubscriberDetails): Promise<Files> {
     const about = (await this.#record(notice)).uint('about');
     const behind = await this.#record(about);
-    // Where there is one node only, the notice is all the confirmation there is.
+    // In a one-node cluster, the notice is the report's only confirmation.
     const [made, confirmed] =
       behind.text('type') === 'report' ? [about, notice] : [behind.uint('report'), about];
     const record = await this.#record(made);
     const hash = record.bytes('document');
     const { documents } = this.#core.options.environment;
-    // It was erased: the letter says how else it can be had.
+    // The report was erased; the message explains how else to obtain it.
     if (documents === undefined || !this.#core.authority.register().documents.has(hexOf(hash))) return [];
     const document = await asked<Document | null>((done) => documents.get(hash, done));
     const receipt = await this.#receipt(made, confirmed);
@@ -82,7 +82,7 @@ export class ReportMail {
     ];
   }
 
-  /** None if they cannot be made: the report itself says it all, and later notices must not wait behind it. */
+  /** Renders PDF and CSV. Empty if that fails: the report itself has all the data, and later notices must not be held up. */
   async #pages(name: string, file: Uint8Array, to: SubscriberDetails): Promise<readonly Attachment[]> {
     try {
       const namesOf = (wanted: NamesWanted): Promise<ReportNames> => this.#names(wanted, to.name);
@@ -141,7 +141,7 @@ export class ReportMail {
     return new CborReader(recordOf(bytes) ?? new Map(), `leaf ${leaf}`);
   }
 
-  /** Null if it was erased. */
+  /** Null if the detached body was erased. */
   async #body(hash: Uint8Array | null): Promise<Uint8Array | null> {
     if (hash === null) return null;
     const { ledger } = this.#core.options.environment.storage;

@@ -1,4 +1,7 @@
-/** Reads the files that the section `notices` names. They are read again after every failure, so a corrected file needs no restart. */
+/**
+ * Reads the credential and CA files of the `notices` section. They are read again after every failure, so a corrected file needs no
+ * restart.
+ */
 
 import { rootCertificates } from 'node:tls';
 import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
@@ -8,7 +11,7 @@ import { ConfigError } from '../config/section.js';
 import type { NoticeConfig } from '../config/notices.js';
 import { errorText } from './network-errors.js';
 
-/** For `taad --check-config`. A node starts even if one of these files is unusable: it must audit although it cannot send mail. */
+/** Warnings for `taad --check-config`. A node starts even with an unusable file, because it must audit even if it cannot send mail. */
 export function unusableFiles({ smtp, webhook }: NoticeConfig): readonly string[] {
   const files: readonly (readonly [
     key: string,

@@ -51,7 +51,7 @@ export class SmtpClient {
         ...mail,
         from: this.#config.sender,
         to: { name: '', address: to },
-        // Lines keep their length, and no server on the way changes them.
+        // Base64 keeps the lines as they are: no relay rewraps or changes them.
         textEncoding: 'base64',
         headers: { 'Auto-Submitted': 'auto-generated', ...headers },
         disableFileAccess: true,
@@ -81,11 +81,11 @@ export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()):
 function createMailer(config: SmtpConfig, variables: Variables) {
   const { server, tls, accountFile, oauth2 } = config;
   const ca = trustedRoots(config.ca);
-  // Loaded only now: it would take a tenth of the start of every node.
+  // Loaded lazily, because it would take a tenth of every node's start time.
   const { createTransport } = createRequire(import.meta.url)('nodemailer') as typeof Nodemailer;
   return createTransport({
     pool: true,
-    // Microsoft 365 allows three for each mailbox, and `taactl notice test` needs one.
+    // Microsoft 365 allows three connections for each mailbox, and `taactl notice test` needs one.
     maxConnections: 2,
     ...server,
     name: greetingOf(config),

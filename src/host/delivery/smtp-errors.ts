@@ -1,7 +1,7 @@
 /**
- * Decides what a failed SMTP submission means. A 5xx reply alone does not say that the recipient is wrong: servers answer the same way
- * when the operator's account is not authenticated, may not relay, or has used up its quota. So the attempts end only if the command was
- * RCPT TO and the reply is about the recipient. In every doubtful case the notice waits, and the operator is alarmed.
+ * Classifies failed SMTP submissions. A 5xx reply alone does not mean that the recipient is wrong: servers answer the same way when the
+ * operator's account is not authenticated, may not relay, or is over its quota. So retries stop only if the command was RCPT TO and the
+ * reply is about the recipient. In every doubtful case the notice waits, and an alarm is raised.
  */
 
 import { NamedFileError } from '../../files/named-file.js';
@@ -33,7 +33,7 @@ const UNKNOWN_RECIPIENT =
 const enhancedCode = (response: string): string | undefined =>
   /^\d{3}[ -](\d\.\d{1,3}\.\d{1,3})\b/.exec(response)?.[1];
 
-/** `250 2.1.5`. The text after the codes repeats addresses, and does not belong in the log. */
+/** The status codes of a reply, such as `250 2.1.5`. The text after them repeats addresses, and must stay out of the log. */
 export const statusCodes = (response: string): string =>
   [/^\d{3}/.exec(response)?.[0], enhancedCode(response)].filter(Boolean).join(' ');
 
@@ -75,7 +75,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 function describe(error: unknown, { server }: SmtpConfig, recipient: string): string {
   const { command, response } = error as SmtpError;
   const stage = command === 'CONN' ? '' : ` to ${command ?? ''}`;
-  // A subscriber's address can be erased from the cluster, but not from the journal.
+  // The address is redacted, because it can be erased from the cluster but not from log output.
   const quoted = errorText((response ?? errorText(error)).replaceAll(recipient, '…'));
   const what = response === undefined ? `cannot be used (${quoted})` : `answers "${quoted}"${stage}`;
   const summary = response === undefined ? networkErrorSummary(error) : statusCodes(response);

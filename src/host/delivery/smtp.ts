@@ -1,4 +1,4 @@
-/** Notices as e-mail, through the operator's mail server. A message that it accepts and cannot deliver is returned to the sender. */
+/** The transport that sends notices as e-mail through the operator's mail server. Bounces go to the sender's address. */
 
 import { createHash } from 'node:crypto';
 import { withoutFiles } from '../../notices/index.js';
@@ -7,7 +7,7 @@ import { SmtpClient, type Mail } from './smtp-client.js';
 import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';
 import type { Attachment, Attempt, Envelope, Transport } from './transport.js';
 
-/** Of all files of a message. Encoded they stay below 10 MB, which nearly every server on the way accepts. */
+/** The total size of a message's attachments. Once encoded they stay below 10 MB, which nearly every relay accepts. */
 export const MAX_ATTACHED_BYTES = 7_000_000;
 
 export class SmtpTransport implements Transport {
@@ -21,7 +21,10 @@ export class SmtpTransport implements Transport {
     this.#client = client;
   }
 
-  /** A message that is too large, or is rejected with its files, goes without the largest of them: the notice itself must arrive. */
+  /**
+   * A message that is too large, or is rejected for its content, is retried without its largest attachment, because the notice itself must
+   * arrive.
+   */
   async send(envelope: Envelope): Promise<Attempt> {
     const { files, address } = envelope;
     for (let attached = files; ; attached = withoutLargest(attached)) {
@@ -59,8 +62,9 @@ export class SmtpTransport implements Transport {
         contentType: type,
         content: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length),
       })),
-      // Servers drop a message whose id they have seen. So the id is the same for every attempt of every leader, and another one after
-      // `subscriber set --again`, which changes `details`. The facts tell apart two notices that got one number before and after a recovery.
+      // Servers drop a message whose id they have seen. So the id is the same for all attempts and leaders, but differs after `subscriber
+      // set --again`, which changes `details`. Topic and values distinguish two notices that got the same number before and after a
+      // recovery.
       messageId: `<notice-${notice}-${digest.slice(0, 16)}@${this.#cluster}>`,
       headers: { 'X-TAA-Notice': String(notice) },
     };

@@ -1,6 +1,6 @@
 /**
- * A word by e-mail to whoever is responsible for entries of the register that are due: when one comes or turns red, and again every week.
- * Nothing of it is on record, so another leader says it once more, under the same Message-ID.
+ * E-mails the people responsible for due register entries: when an entry becomes due or turns red, and again every week. These reminders
+ * are not recorded, so a new leader sends them again, with the same Message-ID.
  */
 
 import { createHash } from 'node:crypto';
@@ -19,7 +19,7 @@ const keyOf = ({ entry, finding }: DueEntry): string => `${entry} ${finding.colo
 export class StaffMail {
   readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
   readonly #notifier: Notifier;
-  /** By address: the last letter that the mail server took. */
+  /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
   #problem = '';
 
@@ -28,7 +28,7 @@ export class StaffMail {
     this.#notifier = notifier;
   }
 
-  /** Never rejects: what was not sent goes with the next table. */
+  /** Never rejects. A reminder that could not be sent is retried with the next compliance table. */
   async tell({ table, due }: Compliance): Promise<void> {
     const { smtp, staff } = this.#config;
     if (smtp === null) return;

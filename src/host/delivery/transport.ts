@@ -7,7 +7,7 @@ import type { Language } from '../../base/language.js';
 export interface Failure {
   /** For the audit log, which cannot be erased: at most 32 characters, and never an address. Example: `451 4.7.1`. */
   readonly reply: string;
-  /** For the journal and `taactl status`: the server's or the system's own words, and the remedy if one is known. */
+  /** For the logger and `taactl status`: the server's or the system's message, and the remedy if one is known. */
   readonly cause: string;
 }
 
@@ -17,11 +17,11 @@ export type Attempt =
   | { readonly kind: 'delivered'; readonly reply: string }
   /** This recipient is refused permanently. No other failure ends the attempts. */
   | { readonly kind: 'refused'; readonly reply: string }
-  /** A failure that may pass by itself. `retryAfterMs` is how long the server asked us to wait. */
+  /** A transient failure. `retryAfterMs` is how long the server asked us to wait. */
   | ({ readonly kind: 'deferred'; readonly retryAfterMs?: number | undefined } & Failure)
   /** The operator's own mail server or proxy rejects this message until somebody acts. Other messages may pass. */
   | ({ readonly kind: 'blocked' } & Failure)
-  /** The transport can send to nobody. `isPermanent`: it stays so until somebody acts. */
+  /** The whole transport is down. `isPermanent` means that it stays down until somebody acts. */
   | ({ readonly kind: 'unavailable'; readonly isPermanent: boolean } & Failure);
 
 export interface Attachment {
@@ -38,7 +38,7 @@ export interface Envelope {
   readonly details: string;
   readonly address: string;
   readonly language: Language;
-  /** Only e-mail has any. */
+  /** Attachments; always empty for webhooks. */
   readonly files: readonly Attachment[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Notices as requests to a server of the subscriber: JSON, signed with the log key of the node that sends it, which everybody has who can
- * verify a receipt. Requests go only to the URL that an order named; a redirection is not followed.
+ * The transport that posts notices as JSON to a subscriber's server. Requests are signed with the sending node's log key, whose public half
+ * every verifier of receipts has. They go only to the URL that an order named; redirects are not followed.
  */
 
 import { bytesOf, concat } from '../../base/bytes.js';
@@ -11,7 +11,7 @@ import { trustedRoots } from './secrets.js';
 import type { Attempt, Envelope, Transport } from './transport.js';
 
 const TIMEOUT_MS = 30_000;
-/** Signed before the body, so that the signature can stand for nothing else. */
+/** Domain separation: this prefix is signed with the body, so that the signature is valid for nothing else. */
 const domain = bytesOf('taa notice v1\0');
 /** The statuses by which a subscriber's server refuses a notice permanently, as docs/guides/subscriber.md promises. */
 const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
@@ -19,9 +19,9 @@ const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
 export interface WebhookOptions {
   readonly cluster: string;
   readonly node: string;
-  /** With the log key: Ed25519. */
+  /** Signs with the Ed25519 log key. */
   readonly sign: (message: Uint8Array) => Promise<Uint8Array>;
-  /** UTC, as it stands in the request: an old one can be told from a new one. */
+  /** The UTC time to put in the request, by which a receiver recognises an old one. */
   readonly now: () => string;
   /** File with roots that are trusted beside the public ones. */
   readonly ca: string | null;
@@ -95,7 +95,7 @@ function retryAfter(value = '', date = ''): number | undefined {
   return ms > 0 ? ms : undefined;
 }
 
-/** An answer of the proxy is never the recipient's, so it refuses nothing. */
+/** A proxy's error does not come from the recipient, so it never counts as a refusal. */
 function classifyError(error: unknown): Attempt {
   if (error instanceof ProxyError)
     return { kind: error.isPermanent ? 'blocked' : 'deferred', reply: error.reply, cause: error.message };

@@ -1,6 +1,6 @@
 /**
- * Tells before this node's certificates expire. Nodes that got their certificates on one day lose them on one day: their TSAs can no longer
- * connect, and nothing is certified any more. So the operator is told from two months before, and ever more urgently.
+ * Warns before this node's certificates expire. Certificates issued on the same day expire together; then no TSA can connect, and nothing
+ * is certified. So warnings start two months ahead, and grow more urgent.
  */
 
 import type { PosixSeconds } from '../../base/calendar.js';
@@ -24,12 +24,12 @@ const certificates = {
 export interface CertificateEnd {
   readonly node: string;
   readonly certificate: keyof typeof certificates;
-  /** Whole days, rounded down; negative once it has ended. */
+  /** Whole days until expiry, rounded down; negative once the certificate has expired. */
   readonly daysLeft: number;
 }
 
 /**
- * @param tls the chain that the node shows: it ends with the first of its certificates
+ * @param tls the chain that the node presents; it expires as soon as any of its certificates does
  * @param issuing null for a node that signs no statements
  */
 export function certificateEnds(
@@ -53,7 +53,7 @@ const stages = [
   { belowDays: 60, severity: 'warning', againMs: DAY_MS },
 ] as const;
 
-/** A sentence with the remedy; null for one that does not end soon. */
+/** A warning with its remedy; null if the certificate does not expire soon. */
 function warningOf({ node, certificate, daysLeft: left }: CertificateEnd): string | null {
   const warning = endWarning(left);
   const { name, remedy } = certificates[certificate];
@@ -63,7 +63,7 @@ function warningOf({ node, certificate, daysLeft: left }: CertificateEnd): strin
 export const endWarnings = (ends: readonly CertificateEnd[]): readonly string[] =>
   ends.map(warningOf).filter((warning) => warning !== null);
 
-/** Tells at the start, at 60, 30 and 7 days, and again every day, in the last week every hour. */
+/** Warns at the start and at 60, 30 and 7 days left; repeats daily, and hourly in the last week. */
 export class EndsTeller {
   readonly #ends: () => readonly CertificateEnd[];
   readonly #notifier: Notifier;
@@ -77,7 +77,7 @@ export class EndsTeller {
     this.look(performance.now());
   }
 
-  /** @param nowMs of any steady clock */
+  /** @param nowMs the time on any monotonic clock */
   look(nowMs: number): void {
     for (const end of this.#ends()) {
       const stage = stages.find(({ belowDays }) => end.daysLeft < belowDays);

@@ -1,9 +1,9 @@
 /**
- * Takes up a new TLS certificate, and its key, while the node runs: a few seconds after their files have changed, or at once on SIGHUP.
+ * Reloads the TLS certificate and key while the node runs: a few seconds after their files change, or at once on SIGHUP.
  *
- * The files are read again and again, and their contents compared. That notices whatever people and programs do to them: a rename over
- * the old one, the exchanged `..data` link of a Kubernetes secret, an editor that writes in place, a share of another machine. Only what
- * is the same at two looks is taken, and only if certificate and key belong together; until then the node keeps what it has.
+ * The files are polled and their contents compared. That detects every kind of update: a rename, the swapped `..data` link of a Kubernetes
+ * secret, an edit in place, a network share. New contents are used only if two polls in a row agree, and certificate and key match; until
+ * then the node keeps the old ones.
  */
 
 import { createHash } from 'node:crypto';
@@ -26,7 +26,7 @@ import type {
 import { operatorMessage } from '../process/failure.js';
 
 const LOOK_MS = 5_000;
-/** What was refused is tried again: a certificate may become valid only in some seconds by the clock of this host. */
+/** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */
 const RETRY_MS = 60_000;
 /** No file of a key or certificate is larger; a wrong path may name a disk image. */
 const MAX_BYTES = 1 << 20;
@@ -34,15 +34,15 @@ const MAX_BYTES = 1 << 20;
 export interface RenewalOptions {
   readonly config: NodeConfig;
   readonly genesis: Genesis;
-  /** What the node was started with, and a hash of what the files held just before that was read. */
+  /** The credentials at the start, and the fingerprint of their files just before they were read. */
   readonly tls: TlsMaterial;
   readonly contents: string;
   /** DER key by which the cluster knows this node, if an order names one: peers refuse any other. */
   readonly registeredKey: () => Uint8Array | null;
-  /** Gives listeners and dials the new credentials. */
+  /** Installs the new credentials in the listeners and for outgoing connections. */
   readonly use: (tls: TlsMaterial) => void;
   readonly notifier: Notifier;
-  /** Default: a thread with `openCredentials`. */
+  /** Default: runs `openCredentials` in a worker thread. */
   readonly open?: (question: CredentialsQuestion) => Promise<CredentialsAnswer>;
 }
 
@@ -50,10 +50,10 @@ export class CredentialsRenewal {
   readonly #options: RenewalOptions;
   #tls: TlsMaterial;
   #timer: NodeJS.Timeout | null = null;
-  /** Contents that were taken up or refused. */
+  /** Fingerprint of the files that were last accepted or refused. */
   #judged: string;
   #refusedAt: number | null = null;
-  /** Contents at the last look. */
+  /** Fingerprint at the last poll. */
   #seen: string | null = null;
   #lastProblem = '';
   #work: Promise<void> = Promise.resolve();
@@ -70,7 +70,7 @@ export class CredentialsRenewal {
     return this.#tls;
   }
 
-  /** Looks at the files from now on. */
+  /** Starts polling the files. */
   start(): void {
     const again = (): void => {
       if (this.#closed) return;
@@ -91,7 +91,7 @@ export class CredentialsRenewal {
     });
   }
 
-  /** On SIGHUP: at once, and the journal says in any case what came of it. Never rejects. */
+  /** Reloads at once, for SIGHUP, and always logs the result. Never rejects. */
   reload(): Promise<void> {
     return this.#inTurn(async () => this.#judge(await contentsOf(this.#options.config), true));
   }
@@ -111,7 +111,7 @@ export class CredentialsRenewal {
   async #judge(contents: string, wasAsked: boolean): Promise<void> {
     const { config, genesis, open = openAside } = this.#options;
     const answer = await open({ config, genesis });
-    // Whoever wrote meanwhile is not ready yet.
+    // If the files changed meanwhile, they are still being written.
     if (this.#closed || (!wasAsked && (await contentsOf(this.#options.config)) !== contents)) return;
     this.#judged = contents;
     this.#refusedAt = null;
@@ -176,11 +176,11 @@ const isSame = (a: TlsMaterial, b: TlsMaterial): boolean =>
   a.chain.length === b.chain.length &&
   a.chain.every((der, i) => equalBytes(der, b.chain[i] ?? new Uint8Array(0)));
 
-/** A hash of what certificate, key and passphrase file hold now, or of why they cannot be read. */
+/** A hash of the certificate, key and passphrase files, or of the errors from reading them. */
 export const contentsOf = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
   fingerprintOf([keys.tlsCertificate, join(keys.directory, 'tls.key'), keys.passphraseFile]);
 
-/** A hash of what these files hold now, or of why they cannot be read. */
+/** A hash of the contents of these files, or of the errors from reading them. */
 export async function fingerprintOf(files: readonly (string | null)[]): Promise<string> {
   const hash = createHash('sha256');
   for (const file of files) {
@@ -196,7 +196,7 @@ export async function fingerprintOf(files: readonly (string | null)[]): Promise<
   return hash.digest('hex');
 }
 
-/** Reads keys in a thread of its own. */
+/** Reads and decrypts keys in a worker thread. */
 export function openAside(question: CredentialsQuestion): Promise<CredentialsAnswer>;
 export function openAside(question: IssuingQuestion): Promise<IssuingAnswer>;
 export function openAside(

@@ -1,5 +1,5 @@
 /**
- * Reads and checks the credentials of a running node in a thread of its own: to decrypt three keys takes most of a second, in which a
+ * The worker thread that reads and checks the credentials of a running node. Decrypting three keys takes most of a second, during which a
  * leader would lose its followers.
  */
 
@@ -17,7 +17,7 @@ export interface CredentialsQuestion {
 
 export type CredentialsAnswer = { readonly tls: TlsMaterial } | { readonly problem: string };
 
-/** Only the issuing keys. */
+/** A request for the issuing keys only. */
 export interface IssuingQuestion {
   readonly issuingOf: NodeConfig;
 }

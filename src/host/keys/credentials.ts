@@ -1,7 +1,6 @@
 /**
- * The keys and the TLS certificate that the configuration names, checked before anything starts: against each other,
- * against the clock of this host, and against what the genesis says of this member. A node with the wrong ones would
- * run, be refused by every peer, and sign what nobody accepts.
+ * Opens the configured keys and TLS certificate, and checks them against each other, the host's clock and the genesis before anything
+ * starts. With wrong credentials a node would run, but every peer would refuse it and nobody would accept its signatures.
  */
 
 import { existsSync } from 'node:fs';
@@ -34,16 +33,16 @@ export class CredentialError extends Error {
   }
 }
 
-/** Private keys in PKCS#8 PEM, as a thread can hand them over. */
+/** Private keys in PKCS#8 PEM, a form that can be passed between threads. */
 export interface IssuingFiles {
   readonly present: string;
-  /** Null: none waits. */
+  /** Null if there is no next key. */
   readonly next: string | null;
-  /** Why the file of the next one cannot be used, or null. */
+  /** Why the next key's file cannot be used, or null. */
   readonly unusable: string | null;
 }
 
-/** @throws KeyFileError, KeyProtectionError if the present one cannot be opened */
+/** @throws KeyFileError, KeyProtectionError if the present key cannot be opened */
 export function issuingFilesIn(keys: KeyStore): IssuingFiles {
   const present = keys.tlsKey('issuing');
   if (!keys.has('issuing.next')) return { present, next: null, unusable: null };
@@ -64,13 +63,14 @@ export function openCredentials(config: NodeConfig, genesis: Genesis): NodeCrede
   const { directory, tlsCertificate } = config.keys;
   const keys = openKeys(config);
   const hasRun = existsSync(join(config.dataDirectory, 'VERSION'));
-  // The keys of one that joins later are compared when it finds itself in the log.
+  // A node that joins later has its keys checked when it finds itself in the log.
   const member = genesis.members.find(({ id }) => id === config.node);
   if (member !== undefined) requireKeysOf(member, keys, directory, hasRun);
   const found = readCertificates(tlsCertificate);
   const chain = ownChain(found, keys.signer('tls').spki) ?? found;
   const identity = formatIdentity({ clusterId: genesis.clusterId, role: 'node', name: config.node });
-  // The peers of a node that has run know its key: if its certificate only ran out, it starts again, with an alarm (./certificate-expiry.ts).
+  // Peers know the key of a node that has run before, so it may restart with an expired certificate, and raises an alarm
+  // (./certificate-expiry.ts).
   requireUsable(tlsCertificate, chain, keys, genesis, identity, hasRun);
   return { keys, tls: { chain, key: keys.tlsKey('tls'), trustAnchors: genesis.trustAnchors } };
 }
@@ -81,7 +81,7 @@ export function openKeys({ keys: { directory, passphraseFile } }: Pick<NodeConfi
   return openKeyDirectory({ directory, passphrase });
 }
 
-/** @param hasRun then it may have got another issuing key by an order, which its log tells */
+/** @param hasRun skips the check of the issuing key, which an order in the log may have replaced */
 function requireKeysOf(member: GenesisMember, keys: KeyStore, directory: string, hasRun: boolean): void {
   const wrong = [
     ...(hasRun || equalBytes(keys.signer('issuing').spki, member.issuingKey) ? [] : ['issuing.key']),
@@ -140,7 +140,7 @@ function requireUsable(
   if (!equalBytes(spki, keys.signer('tls').spki)) throw unusable(file, 'does not belong to the key tls.key');
 }
 
-/** More often the host's clock is wrong than the certificate, and another certificate would not help then. */
+/** A date error is more often due to the host's clock than to the certificate, and a new certificate would not help then. */
 const clockFirst = (cause: unknown): string =>
   cause instanceof CertificateError && ['NOT_YET_VALID', 'EXPIRED'].includes(cause.code)
     ? 'check the clock of this host first; if it is right, '

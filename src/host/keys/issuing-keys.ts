@@ -1,7 +1,6 @@
 /**
- * The issuing keys of a running node. A new one waits beside the present one, as `issuing.next.key`, until an order puts it in force: from
- * that entry on the node signs with it, without a restart. Then its file takes the place of the old one, which is destroyed, and the
- * node has on record that it has no copy any more.
+ * Rotates the issuing key of a running node. A new key waits as `issuing.next.key` until an order puts it in force; from that entry on the
+ * node signs with it, without a restart. Its file then replaces the old one, which is destroyed, and the node records the destruction.
  */
 
 import { createPrivateKey } from 'node:crypto';
@@ -24,7 +23,7 @@ const LOOK_MS = 5_000;
 export interface OrderedKeys {
   /** DER SubjectPublicKeyInfo; null while this node is no member. */
   readonly inForce: () => Uint8Array | null;
-  /** SHA-256, hexadecimal, of those whose destruction is not on record. */
+  /** Hexadecimal SHA-256 digests of the keys whose destruction is not recorded yet. */
   readonly toDestroy: () => readonly string[];
   readonly destroyed: (key: Uint8Array, done: () => void) => void;
 }
@@ -35,11 +34,11 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   readonly #open: () => Promise<IssuingAnswer>;
   #present: Signer;
   #next: Signer | null;
-  /** The one before, until the certificates that are being signed with it are done. */
+  /** The previous key, kept until the certificates that are being signed with it are done. */
   #former: Signer | null = null;
   #ordered: OrderedKeys | null = null;
   #timer: NodeJS.Timeout | null = null;
-  /** What the files held when they were opened last, and at the last look. */
+  /** Fingerprints of the files when they were last loaded, and (`#seen`) at the last poll. */
   #judged = '';
   #seen: string | null = null;
   #told = { message: '', at: -Infinity };
@@ -78,7 +77,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     return ordered === null ? this.#present : this.#held().find(({ spki }) => equalBytes(spki, ordered));
   }
 
-  /** Looks at the files, and follows the orders, from now on. */
+  /** Starts polling the files and following the orders. */
   start(ordered: OrderedKeys): void {
     this.#ordered = ordered;
     const again = (): void => {
@@ -101,7 +100,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       const found = await fingerprintOf([...files, passphraseFile]);
       const isSettled = found === this.#seen;
       this.#seen = found;
-      // Whoever is writing is not ready yet.
+      // Load only after two polls agree: the files may still be being written.
       if (isSettled && found !== this.#judged) {
         this.#judged = found;
         this.#take(await this.#open());
@@ -124,7 +123,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     if (files.unusable !== null) this.#warn(files.unusable);
   }
 
-  /** The next key takes the place of the present one once it is in force; and what is not here any more is said to be destroyed. */
+  /** Promotes the next key once it is in force, and records the destruction of keys that are no longer here. */
   #settle(): void {
     const ordered = this.#ordered;
     const inForce = ordered?.inForce() ?? null;
@@ -162,7 +161,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     });
   }
 
-  /** Once a day, while it stays the same. */
+  /** Logs a warning; an unchanged message is repeated only once a day. */
   #warn(message: string): void {
     const now = performance.now();
     if (message === this.#told.message && now - this.#told.at < DAY_MS) return;

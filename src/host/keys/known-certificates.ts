@@ -1,6 +1,6 @@
 /**
- * The newest certificate that each peer showed while it was valid (src/rpc/peers/member-certificates.ts), in one PEM file of the data directory.
- * A file that is lost or damaged is begun anew: then peers whose certificates have ended are refused until they show a new one.
+ * Stores the newest valid certificate that each peer has presented (src/rpc/peers/member-certificates.ts) in one PEM file in the data
+ * directory. A lost or damaged file starts empty; peers with expired certificates are then refused until they present a new one.
  */
 
 import { readFileSync } from 'node:fs';
@@ -27,13 +27,13 @@ export class KnownCertificatesFile implements KnownCertificates {
   keep(member: string, certificate: Uint8Array): void {
     this.#known.set(member, certificate);
     const text = [...this.#known.values()].map((der) => encodePem('CERTIFICATE', der)).join('');
-    // On a full disk the node has other worries, and says so.
+    // A failed write is ignored: a full disk is reported elsewhere.
     this.#written = this.#written
       .then(() => writeFileAtomically(this.#path, Buffer.from(text)))
       .catch(() => undefined);
   }
 
-  /** Resolves when everything is written that was kept. */
+  /** Resolves when all pending writes are done. */
   close(): Promise<void> {
     return this.#written;
   }

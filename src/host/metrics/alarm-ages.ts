@@ -1,12 +1,12 @@
-/** How long ago each alarm was raised, for those who watch metrics and not the journal. */
+/** Tracks how long ago each alarm was raised, for operators who watch metrics rather than log output. */
 
 import type { Notifier } from '../../node/environment.js';
 
-/** Passes every notice on. */
+/** Wraps a logger, and forwards every log event to it. */
 export class AlarmAges implements Notifier {
   readonly #notifier: Notifier;
   readonly #now: () => number;
-  /** By code. Unit: ms, of a steady clock: the host's own may be what the alarm is about. */
+  /** When each alarm was raised, by code, in monotonic ms: the alarm may be about the host's wall clock. */
   readonly #raised = new Map<string, number>();
 
   constructor(notifier: Notifier, now = (): number => performance.now()) {
@@ -17,12 +17,12 @@ export class AlarmAges implements Notifier {
   notify(notice: Parameters<Notifier['notify']>[0]): void {
     const { severity, code } = notice;
     if (severity === 'alarm') this.#raised.set(code, this.#now());
-    // With the same code, a node says that the matter is over.
+    // An info event with the same code clears the alarm.
     if (severity === 'info') this.#raised.delete(code);
     this.#notifier.notify(notice);
   }
 
-  /** Seconds by code, of alarms that were not called off. */
+  /** The age in seconds of each active alarm, by code. */
   get ages(): Readonly<Record<string, number>> {
     const now = this.#now();
     return Object.fromEntries([...this.#raised].map(([code, at]) => [code, (now - at) / 1000]));

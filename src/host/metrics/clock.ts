@@ -10,9 +10,9 @@ import {
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
 import { flag, forEach, seconds, type Pulled, type Sample } from './pulled-metric.js';
 
-/** Since the start of the process, by names of closed lists. */
+/** Event counts since the start of the process. The keys come from fixed lists. */
 export interface ClockCounts {
-  /** Changes of state of which each was a disruption. */
+  /** The number of state changes that were disruptions. */
   readonly disruptions: number;
   readonly anomalies: Readonly<Record<string, number>>;
   readonly transitions: Readonly<Record<string, number>>;
@@ -21,7 +21,7 @@ export interface ClockCounts {
 
 export interface ClockSnapshot {
   readonly reading: ClockReading;
-  /** What the clock's worker said last; null before its first answer. */
+  /** The clock worker's latest status; null before its first answer. */
   readonly status: ClockStatus | null;
   readonly counts: ClockCounts;
   readonly leapTableDaysLeft: number;

@@ -1,12 +1,12 @@
-/** How many TSAs may issue, as the log says, and why the others may not. */
+/** Counts the TSAs by state for the metrics: how many may issue according to the log, and why the others may not. */
 
 import type { Authority } from '../../authority/api.js';
 import type { Device } from '../../authority/model.js';
 import type { LastResults } from '../../rpc/backend.js';
 
 /**
- * `certified`: the lease of its last certificate runs. `expired`: it has run out. `failed`: the last audit found the clock wrong. `stopped`:
- * by an order, or without a key that is not suspended. `new`: never audited.
+ * `certified`: the lease of the last certificate is running. `expired`: that lease has ended. `failed`: the last audit found the clock
+ * wrong. `stopped`: by an order, or because all its keys are suspended. `new`: never audited.
  */
 export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;
 type DeviceState = (typeof deviceStates)[number];
@@ -51,7 +51,7 @@ export function lastResultsOf(authority: Known, { id, lastSequence }: Device): L
   let failed = false;
   for (let sequence = lastSequence; sequence > 0; sequence--) {
     const audit = authority.audit(id, sequence);
-    // The cluster remembers more audits than a lease is long.
+    // The audits that the cluster remembers span more than one lease, so older ones do not matter.
     if (audit === undefined) break;
     const { outcome, deadline, policy } = audit;
     if (outcome?.kind === 'certified')

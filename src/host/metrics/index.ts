@@ -27,12 +27,12 @@ export interface MetricsSnapshot {
   readonly site: string;
   /** Storage engine of the data directory. */
   readonly engine: string;
-  /** Reasons of the closed list; empty when the node is well. */
+  /** Impairment reasons, from a fixed list; empty when the node is healthy. */
   readonly impairments: readonly string[];
   readonly certificates: readonly Pick<CertificateEnd, 'certificate' | 'daysLeft'>[];
-  /** Seconds since each alarm that was not called off, by its code. */
+  /** Seconds since each active alarm was raised, by code. */
   readonly alarmAges: Readonly<Record<string, number>>;
-  /** Of the volume of the data directory; null while it is not known. */
+  /** Space on the volume of the data directory; null while unknown. */
   readonly space: DiskSpace | null;
   readonly raft: RaftStatus;
   readonly voters: number;
@@ -45,7 +45,7 @@ export interface MetricsSnapshot {
   readonly pending: number;
   readonly devices: DeviceCounts;
   readonly waitingOrders: number;
-  /** Age of the oldest notice that is still owed to a contact; 0 if none is. */
+  /** Age of the oldest notice that is still queued for a contact; 0 if there is none. */
   readonly oldestWaitingNoticeNs: bigint;
   readonly outcomes: NodeCore['outcomeCounts'];
   readonly sessions: number;
@@ -54,7 +54,7 @@ export interface MetricsSnapshot {
   readonly compliance: Compliance | null;
 }
 
-/** The part that the node's core knows. */
+/** The part of the snapshot that comes from the node's core. */
 export const coreSnapshot = (core: NodeCore) => ({
   version: core.options.version,
   node: core.options.node,

@@ -1,4 +1,4 @@
-/** A metric that is read from a snapshot when it is scraped, and the units in which metrics are told. */
+/** Types and helpers for metrics that are read from a snapshot at each scrape. */
 
 export const seconds = (ns: bigint): number => Number(ns) / 1e9;
 export const flag = (value: boolean): number => (value ? 1 : 0);
@@ -6,15 +6,15 @@ export const flag = (value: boolean): number => (value ? 1 : 0);
 export type Labels = Readonly<Record<string, string>>;
 export type Sample = readonly [Labels, number];
 
-/** @returns a number for a metric without labels; no samples while there is nothing to tell */
+/** @returns a number for a metric without labels; no samples while the value is unknown */
 type Read<Snapshot> = (snapshot: Snapshot) => number | readonly Sample[];
 
-/** By name. One that ends with `_total` is a counter, every other one a gauge. */
+/** Metric definitions by name. A name that ends with `_total` is a counter; all others are gauges. */
 export type Pulled<Snapshot> = Readonly<
   Record<string, readonly [help: string, read: Read<Snapshot>, labels?: readonly string[]]>
 >;
 
-/** Metrics that have a sample for each of several things, unless nothing is known of it. */
+/** Defines metrics with one sample per item, such as per peer. An item whose value is null has no sample. */
 export const forEach =
   <Snapshot, Thing>(
     labels: readonly string[],

@@ -1,4 +1,4 @@
-/** The table of the criteria at a running node: for its metrics, and for a word in its journal when a row is red or an entry is due. */
+/** Evaluates the compliance table periodically on a running node, for the metrics, and to log red rows and due entries. */
 
 import { hexOf } from '../../base/bytes.js';
 import { factsOf, type ClusterFacts } from '../../compliance/core/cluster-facts.js';
@@ -15,7 +15,7 @@ import { DocumentSizes } from './document-sizes.js';
 import type { NodeHistory } from '../backends/node-history.js';
 import type { Pulled } from '../metrics/pulled-metric.js';
 
-/** After the first daily reports of nodes that start together. */
+/** Long enough for nodes that start together to record their first daily reports. */
 const FIRST_MS = 120_000;
 const AGAIN_MS = 600_000;
 
@@ -23,7 +23,7 @@ const AGAIN_MS = 600_000;
 export interface DueEntry {
   readonly entry: number;
   readonly kind: string;
-  /** A registered name; empty for nobody, somebody who is suspended, or somebody whom only its texts name. */
+  /** A registered name; empty if nobody is responsible, or the person is suspended or named only in the entry's texts. */
   readonly responsible: string;
   readonly finding: Finding;
 }
@@ -33,7 +33,7 @@ export interface Compliance {
   readonly due: readonly DueEntry[];
 }
 
-/** The state now, and the log as far as it goes now. */
+/** Reads the current state, and gives access to the log up to its current end. */
 type Look = () => Promise<{ readonly facts: ClusterFacts; readonly find: FindRecords }>;
 
 export function lookAt(core: NodeCore, history: NodeHistory): Look {
@@ -67,10 +67,10 @@ export class ComplianceWatch {
   #timer: NodeJS.Timeout;
   #isClosed = false;
   #last: Compliance | null = null;
-  /** What was told on the day of the last table: it is said again the next day. */
+  /** The messages logged on the day of the last table. They are repeated the next day. */
   #told = { day: '', messages: new Set<string>() };
 
-  /** @param made is given each table */
+  /** @param onTable called with each new table */
   constructor(look: Look, notifier: Notifier, made = (_: Compliance): Promise<void> => Promise.resolve()) {
     this.#made = made;
     this.#look = look;
@@ -78,7 +78,7 @@ export class ComplianceWatch {
     this.#timer = setTimeout(() => void this.refresh(), FIRST_MS);
   }
 
-  /** Null while it cannot be made: an old table would be taken for today's. */
+  /** The latest table; null while it cannot be computed, because a stale one would be mistaken for today's. */
   get last(): Compliance | null {
     return this.#last;
   }
@@ -88,12 +88,12 @@ export class ComplianceWatch {
       const { facts, find } = await this.#look();
       const table = await gatherTable(schemes['japan-taa'], facts, find);
       this.#last = { table, due: dueIn(table, facts) };
-      // Before, there is no register, and every second row says so.
+      // Before version 6 there is no register, and every second row would complain of that.
       if (facts.version >= 6) this.#tell(this.#last);
       if (!this.#isClosed) await this.#made(this.#last);
     } catch (error) {
       this.#last = null;
-      // The history is not ready, and says so itself.
+      // An RpcError means that the history is not ready, which the history reports itself.
       if (!(error instanceof RpcError))
         this.#once('COMPLIANCE', `the table of the criteria cannot be made: ${operatorMessage(error)}`);
     }
@@ -137,7 +137,7 @@ function dueIn(table: Table, { entries, people }: ClusterFacts): readonly DueEnt
     const entry = entries.find(({ number }) => finding.entries.includes(number));
     if (entry === undefined || due.has(entry.number)) continue;
     const { number, kind } = entry;
-    // Who has left must not be the only one to hear that a successor is needed.
+    // A person who has left must not be the only one to learn that a successor is needed.
     const responsible =
       people.find(({ name, suspended }) => name === entry.responsible && !suspended)?.name ?? '';
     due.set(number, { entry: number, kind, responsible, finding });

@@ -1,22 +1,22 @@
 /**
- * Free space on the volume of the data directory. The ledger only grows, at the same rate on every node: disks of one size are full at all
- * sites within hours of each other, and a node that cannot write ends. So the operator is warned every day, long before.
+ * Monitors free space on the volume of the data directory. The ledger grows at the same rate on every node, so equal disks fill up within
+ * hours of each other, and a node that cannot write exits. The operator is therefore warned daily, well in advance.
  *
- * And what the disk could not read: where a copy helps or nothing is needed of it, a node goes on, and the disk fails further.
+ * It also reports read errors that the node has survived, because such a disk will fail further.
  */
 
 import { statfs } from 'node:fs/promises';
 import type { Notifier } from '../../node/environment.js';
 
 const GIB = 2 ** 30;
-/** Below either of them it is time to act. */
+/** Space is low when it falls below either limit. */
 const LOW = { share: 0.1, bytes: 4 * GIB } as const;
 const LOOK_MS = 60_000;
 const LOOKS_A_DAY = (24 * 3_600_000) / LOOK_MS;
 
 /** Unit: bytes. */
 export interface DiskSpace {
-  /** What this process may still write. */
+  /** The space available to this process. */
   readonly free: number;
   readonly total: number;
 }
@@ -26,7 +26,7 @@ export async function diskSpace(directory: string): Promise<DiskSpace> {
   return { free: bavail * bsize, total: blocks * bsize };
 }
 
-/** A sentence with the remedy when little is left. */
+/** A warning with its remedy if space is low; otherwise empty. */
 export function spaceWarnings({ free, total }: DiskSpace): readonly string[] {
   if (free >= LOW.bytes && free >= total * LOW.share) return [];
   const left = `${(free / GIB).toFixed(1)} GiB of ${(total / GIB).toFixed(1)} GiB`;
@@ -38,7 +38,7 @@ export function spaceWarnings({ free, total }: DiskSpace): readonly string[] {
 const readWarning = (what: string): string =>
   `${what}: check the disk (kernel log, SMART), and move the node to another one before it loses more`;
 
-/** Checks every minute; warns when little is left, and again every day. What cannot be read is told once. */
+/** Checks every minute, and warns daily while space is low. Each read error is reported once. */
 export class DiskWatch {
   readonly #read: () => Promise<DiskSpace>;
   readonly #unreadable: () => readonly string[];
@@ -71,7 +71,7 @@ export class DiskWatch {
   }
 
   async look(): Promise<void> {
-    // A volume that does not say it is no reason to end; the metric is missing then.
+    // A volume that does not report its space is not fatal; the metric is just absent.
     this.#space = await this.#read().catch(() => null);
     this.#tellUnreadable();
     if (this.#quiet > 0) this.#quiet--;

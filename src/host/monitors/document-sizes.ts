@@ -8,7 +8,7 @@ import { asked } from '../../store/index.js';
 const MAX_CACHED = 131_072;
 
 export class DocumentSizes {
-  /** A document never changes under its hash. */
+  /** Keyed by the document's hash, so entries never go stale. */
   readonly #cache = new Map<string, number>();
   readonly #store: Pick<DocumentStore, 'read'> | undefined;
 

@@ -1,4 +1,4 @@
-/** Tells the journal who leads, and when this node has been without a majority for longer than an election takes. */
+/** Logs changes of leader, and when this node has had no majority for longer than an election takes. */
 
 import type { Notifier } from '../../node/environment.js';
 import type { RaftStatus } from '../../raft/driver-api.js';
@@ -7,7 +7,7 @@ import type { RaftStatus } from '../../raft/driver-api.js';
 const ELECTION_MS = 5_000;
 
 export interface LeaderWatchOptions {
-  /** Null while the node takes no part. */
+  /** Null while the node takes no part in consensus. */
   readonly status: () => Pick<RaftStatus, 'id' | 'leader' | 'term'> | null;
   readonly notifier: Notifier;
   /** Unit: ms. */
@@ -17,7 +17,7 @@ export interface LeaderWatchOptions {
 export class LeaderWatch {
   readonly #options: LeaderWatchOptions;
   readonly #now: () => number;
-  /** What the journal was told last. */
+  /** The leader and term that were logged last. */
   #led: { readonly leader: string; readonly term: number } | null = null;
   #without: { readonly since: number; readonly timer: NodeJS.Timeout; isTold: boolean } | null = null;
 
@@ -45,7 +45,7 @@ export class LeaderWatch {
     this.#without.isTold = true;
     const remedy = 'nothing is certified here; bring back the other nodes, or the links to them';
     this.#options.notifier.notify(
-      // The first node of a cluster always waits for the second.
+      // Only a warning at the start, because the first node of a cluster always waits for the second.
       this.#led === null
         ? { severity: 'warning', code: 'NO_QUORUM', message: `no quorum since the start: ${remedy}` }
         : {

@@ -8,7 +8,7 @@ import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { Notifier } from '../../node/environment.js';
 
 const LOOK_MS = 10_000;
-/** A restarted node is back before that. */
+/** Long enough for a node to restart without causing a warning. */
 const PATIENCE_MS = 60_000;
 
 interface Lost {
@@ -23,10 +23,10 @@ export class PeerWatch {
   readonly #now: () => number;
   readonly #timer: NodeJS.Timeout;
   readonly #lost = new Map<string, Lost>();
-  /** When the certificates ended of which was told, by peer. */
+  /** The certificate expiry that was already reported, by peer. */
   readonly #ended = new Map<string, PosixSeconds>();
 
-  /** @param members whom this node dials; removed ones are forgotten */
+  /** @param members the peers that this node dials; removed ones are forgotten */
   constructor(members: () => readonly string[], notifier: Notifier, now = (): number => performance.now()) {
     this.#members = members;
     this.#notifier = notifier;
@@ -61,7 +61,7 @@ export class PeerWatch {
       });
   }
 
-  /** Its own alarms may reach nobody: clients and people cannot connect to it any more. */
+  /** Reported here because the peer's own alarms may reach nobody: clients and people can no longer connect to it. */
   #tellOfEnd(peer: string, ended: PosixSeconds): void {
     if (this.#ended.get(peer) === ended) return;
     this.#ended.set(peer, ended);

@@ -1,6 +1,6 @@
 /**
- * Everybody must be able to read the TAA policy at any time, and it must say what is in force. Apply sees neither files nor web servers,
- * so each node looks: at the version in the register, at the values that it states, and at the page that its address serves.
+ * Checks that the TAA policy (practice statement) is publicly readable and states what is in force. Apply can see neither files nor web
+ * servers, so each node checks the version in the register, the values that it states, and the page at its URL.
  */
 
 import { ALONE } from '../../authority/approval/approvals.js';
@@ -20,12 +20,12 @@ import { errorText } from '../delivery/network-errors.js';
 
 /** Unit: ms. */
 export interface PracticeTiming {
-  /** Between two looks at the state. */
+  /** Between two checks of the state. */
   readonly look: number;
-  /** Between two requests for the page while all is well, and while it is not. */
+  /** Between two requests for the page while it is correct, and (`retryInterval`) while it is not. */
   readonly calm: number;
   readonly worried: number;
-  /** A page that is wrong for this long is an alarm: it takes a person some time to put a new version there. */
+  /** A page that is wrong for this long raises an alarm. Uploading a new version takes a person some time. */
   readonly patience: number;
 }
 
@@ -37,13 +37,13 @@ export interface Watched {
   readonly identity: Pick<Terms, 'cluster' | 'genesis'>;
   readonly documents: Pick<DocumentStore, 'get'>;
   readonly notifier: Notifier;
-  /** `examined` has become another since the first look. */
+  /** Called when `examined` changes, except at the first check. */
   readonly changed: () => void;
 }
 
 interface Registered {
   readonly step: number;
-  /** Null: the entry holds no complete policy. */
+  /** Null if the entry holds no complete policy. */
   readonly found: { readonly version: RegisteredVersion; readonly page: Uint8Array } | null;
 }
 
@@ -60,7 +60,7 @@ export class PracticeWatch {
   #registered: Registered | null = null;
   #served: (Served & { readonly at: number; readonly wrongSince: number | null }) | null = null;
   #examined: ExaminedPractice | undefined;
-  /** By code, what the operator was told last. */
+  /** The message that was logged last, by code. */
   readonly #told = new Map<string, string>();
 
   constructor(node: Watched, timing = TIMING) {
@@ -109,7 +109,7 @@ export class PracticeWatch {
     return { step, version: found.version.number, outdated: outdatedIn(found.version.stated, terms), page };
   }
 
-  /** Null while its documents are on their way to this node. */
+  /** Null until the entry's documents have reached this node. */
   async #read({ changed: step, documents: [newest] }: Entry): Promise<Registered | null> {
     const first = newest === undefined ? 'none' : await this.#document(newest);
     if (first === null) return null;
@@ -157,7 +157,7 @@ export class PracticeWatch {
     this.#say('PRACTICE_PAGE', isLong ? 'alarm' : 'warning', wrongSince !== null && `${why}; ${remedy}`);
   }
 
-  /** @param problem false: there is none, or none any more */
+  /** @param problem false if there is none, which clears an earlier one */
   #say(code: string, severity: 'alarm' | 'warning', problem: string | false): void {
     const said = problem === false ? undefined : `${severity} ${problem}`;
     if (said === this.#told.get(code)) return;
@@ -171,7 +171,7 @@ export class PracticeWatch {
   }
 }
 
-/** Only the address that an order named is asked, and no more is read than the page has. */
+/** Requests only the URL that an order named, and reads no more than is needed to compare it with the page. */
 async function servedAt(url: string, page: Uint8Array, closed: AbortSignal): Promise<Served> {
   try {
     const signal = AbortSignal.any([closed, AbortSignal.timeout(ANSWER_MS)]);

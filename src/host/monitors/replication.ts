@@ -1,8 +1,7 @@
 /**
- * Whether what is committed arrives at this node. A node that hears its leader seems well, although the leader may not hear it: its
- * entries are then sent once and not again, and what clients order here is lost on the way. Consensus cannot tell, because each direction
- * has connections of its own. So the node asks the leader again and again how far the log goes, and waits until it has applied that much:
- * the question, the answer and the entries must all get through.
+ * Checks that committed entries reach this node. Each direction has its own connections, so a node may hear its leader while the leader
+ * does not hear it, and consensus does not notice. Entries are then never resent, and commands proposed here are lost. So the node
+ * repeatedly requests a read index and waits until it is applied, which needs request, answer and entries to get through.
  */
 
 import type { Raft } from '../../raft/driver-api.js';
@@ -10,24 +9,24 @@ import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { Notifier } from '../../node/environment.js';
 
 const LOOK_MS = 1_000;
-/** A change of leader is over by then. */
+/** The limit while the leader does not hear this node; long enough for a change of leader. */
 const UNHEARD_MS = 5_000;
-/** Where the connections stand, the machines may only be busy. */
+/** The limit while the connections are up; longer, because the machines may only be busy. */
 const LATE_MS = 15_000;
 
-/** A reason of the closed list, and a sentence that begins with it. */
+/** A reason from the fixed list, and a sentence that begins with it. */
 export interface Impairment {
   readonly reason: 'NO_QUORUM' | 'CATCHING_UP';
   readonly detail: string;
 }
 
 export interface ServingWatchOptions {
-  /** Null while the node takes no part. */
+  /** Null while the node takes no part in consensus. */
   readonly raft: () => Pick<Raft, 'status' | 'readIndex'> | null;
-  /** After a start or a long absence, as the node itself says: then it is no news that entries are missing. */
+  /** True while the node catches up after a start or a long absence, when missing entries are expected. */
   readonly isCatchingUp: () => boolean;
   readonly peers: () => readonly Pick<PeerLaneStatistics, 'peer' | 'lane' | 'sending'>[];
-  /** Of the listener to which the peers connect. */
+  /** The port of the peers listener. */
   readonly port: number;
   readonly notifier: Notifier;
   /** Unit: ms. */
@@ -40,7 +39,6 @@ export class ServingWatch {
   readonly #timer: NodeJS.Timeout;
   #isAsking = false;
   #failingSince: number | null = null;
-  /** What the operator was told last. */
   #told: string | null = null;
 
   constructor(options: ServingWatchOptions) {
@@ -49,7 +47,7 @@ export class ServingWatch {
     this.#timer = setInterval(() => this.look(), LOOK_MS);
   }
 
-  /** Null while all is well, and while there is no leader: that is known otherwise. */
+  /** Null while replication works, and while there is no leader, which is reported elsewhere. */
   get impairment(): Impairment | null {
     const leader = this.#options.raft()?.status().leader ?? null;
     if (leader === null || this.#failingSince === null) return null;
@@ -72,7 +70,7 @@ export class ServingWatch {
   look(): void {
     const raft = this.#options.raft();
     const { leader, role } = raft?.status() ?? { leader: null, role: 'follower' };
-    // A leader whom nobody hears gives up by itself.
+    // A leader needs no probe: it steps down by itself if nobody hears it.
     if (raft === null || leader === null || role === 'leader') this.#failingSince = null;
     else if (!this.#isAsking) {
       this.#isAsking = true;
@@ -82,7 +80,7 @@ export class ServingWatch {
         else this.#failingSince ??= this.#now();
       });
     }
-    // Without a leader nothing arrives either.
+    // Without a leader nothing arrives either, so the alarm must not be cleared then.
     if (leader !== null) this.#tell(this.impairment);
   }
 

@@ -16,7 +16,7 @@ export function passphraseProtection({
 }: Pick<NodeConfig['keys'], 'directory' | 'passphraseFile'>): Safeguards['passphrase'] {
   if (passphraseFile === null) return undefined;
   const file = statSync(passphraseFile, { throwIfNoEntry: false });
-  // The medium with the passphrase may be taken away after the start.
+  // The medium with the passphrase may be removed after the start.
   if (file === undefined) return { besideKeys: false, weak: false };
   return {
     besideKeys: file.dev === statSync(join(directory, 'log.key')).dev,

@@ -1,14 +1,14 @@
 /**
- * Linux gives every session the same share of the processors, and a `nice` value counts only within one (sched(7), the autogroup
- * feature). A service has a session of its own: its priority would not help it against any other program.
+ * Raises the CPU priority of the node's session. Linux gives every session an equal share of the processors, and a `nice` value counts only
+ * within one (autogroups, sched(7)). A service has its own session, so its `nice` value alone would not help against other programs.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
 
 /**
- * Gives this process's session the priority that the process has, if that is raised and the session is its own. Where the kernel does
- * not group by session, or does not permit it (`LimitNICE` in deploy/taad.service), everything stays as it is.
+ * Copies a raised process priority to the session, if this process leads the session. Does nothing if the kernel has no autogroups or
+ * denies the change (`LimitNICE` in deploy/taad.service).
  */
 export function preferThisSession(): void {
   try {

@@ -1,6 +1,6 @@
 /**
- * What an operator reads when something failed: code, sentence and remedy on one line. The stack stays in the error for
- * the log, and goes there only when the fault is in the program.
+ * Formats an error for the operator: code, message and remedy on one line. The stack is logged separately, and only for a fault in the
+ * program.
  */
 
 import { fileProblem } from '../../files/named-file.js';
@@ -16,7 +16,7 @@ export function operatorMessage(error: unknown): string {
   return text.startsWith(code) ? text : `${code}: ${text}`;
 }
 
-/** Why a node did not start, for the journal, with the code in a field of its own. */
+/** The log event for a failed start, with the error code in a separate field. */
 export function startFailure(error: unknown): Readonly<Record<string, unknown>> {
   const said = operatorMessage(error);
   const stack = stackOf(error);
@@ -27,8 +27,8 @@ export function startFailure(error: unknown): Readonly<Record<string, unknown>> 
 }
 
 /**
- * Conditions that the operator can see and correct have a code of ours and a remedy; anything else is a fault of the program, whose
- * stack is needed. A failing disk is both, unless it is merely full.
+ * The stack to log, if any. Conditions that the operator can correct have a code and a remedy, and need none; anything else is a bug. A
+ * storage failure gets both, unless the disk is merely full.
  */
 export function stackOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;

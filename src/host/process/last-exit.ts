@@ -1,8 +1,9 @@
 /**
- * How the last process on this data directory ended, for the record that the next one makes of its start. A small file says so: at the
- * start it is written as if the process were going to be killed, and again when it stops or ends itself.
+ * A small file that says how the last process on this data directory ended, for the next one's start record. At the start it is set to
+ * "killed", and it is overwritten when the process stops or exits by itself.
  *
- * Best effort: nothing depends on it. The file has a fixed length and is overwritten in place, so that it can say that the disk was full.
+ * This is best effort: nothing depends on it. The file has a fixed length and is overwritten in place, so that it can be written even on a
+ * full disk.
  */
 
 import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
@@ -22,7 +23,7 @@ export class LastEnd {
     this.#path = join(dataDirectory, 'last-end');
   }
 
-  /** Called once, when this process has the data directory for itself. @returns how the last one ended; null: nobody knows */
+  /** Called once, when this process has locked the data directory. @returns how the last process ended; null if unknown */
   begin(): string | null {
     const last = this.#read();
     this.#begun = true;
@@ -30,13 +31,13 @@ export class LastEnd {
       const file = openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, 0o600);
       try {
         writeSync(file, padded(KILLED), 0, BYTES, 0);
-        // After a power cut soon after this start, the clean stop of the process before would go on record for this one.
+        // Without this sync, a power cut soon after the start would be recorded as the previous process's clean stop.
         fdatasyncSync(file);
       } finally {
         closeSync(file);
       }
     } catch {
-      // Best effort: if this fails, so does something that reports it.
+      // Best effort: if this write fails, a later step fails too and reports it.
     }
     return last;
   }
@@ -52,7 +53,7 @@ export class LastEnd {
       const file = await open(this.#path, 'r+');
       await file.write(padded(how), 0, BYTES, 0).finally(() => file.close());
     } catch {
-      // Then the next start says what stood there before.
+      // The next start then reports the file's previous contents.
     }
   }
 

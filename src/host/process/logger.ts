@@ -1,11 +1,11 @@
-/** The lines that taad writes: one JSON object each, which a log collector and a person both read. */
+/** Formats the log output of taad: one JSON object per line, readable by log collectors and people. */
 
 import { fstatSync } from 'node:fs';
 import { safeJson } from '../../base/safe-text.js';
 
 export type JournalEntry = Readonly<Record<string, unknown>>;
 
-/** The word that Grafana looks for under `level`, and the priority of syslog. */
+/** The values that Grafana expects in `level`, with their syslog priorities. */
 const levels = { critical: 2, error: 3, warning: 4, info: 6 } as const;
 
 function levelOf({ severity, code }: JournalEntry): keyof typeof levels {
@@ -27,8 +27,9 @@ export function journalLine(at: Date, entry: JournalEntry, { node, isJournald }:
 }
 
 /**
- * Whether this descriptor leads to journald. The variable alone does not say so: children inherit it, whose output may go elsewhere.
- * @param stream JOURNAL_STREAM of systemd
+ * Whether this descriptor is connected to journald. The variable alone does not prove it, because child processes inherit it even if their
+ * output goes elsewhere.
+ * @param stream systemd's JOURNAL_STREAM
  */
 export function leadsToJournald(descriptor: number, stream: string | undefined): boolean {
   if (stream === undefined) return false;

@@ -2,13 +2,13 @@
 
 import { randomFillSync } from 'node:crypto';
 
-/** A draw of this size costs hardly more than one of 16 bytes. */
+/** Random bytes are fetched in blocks, because this size costs hardly more than 16 bytes. */
 const DRAW_BYTES = 4096;
 
 let drawn = new Uint8Array(0);
 let used = 0;
 
-/** Bytes that were not given to anybody before. */
+/** Fresh random bytes; no byte is handed out twice. */
 export function randomness(length: number): Uint8Array {
   if (used + length > drawn.length) {
     drawn = randomFillSync(new Uint8Array(Math.max(length, DRAW_BYTES)));

@@ -1,4 +1,4 @@
-/** The version that records, status and metrics name: package.json's. */
+/** The version from package.json, which records, status and metrics report. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,25 +1,25 @@
-/** Something that a node does a while after its start and then once a day, and tries again until it is done. */
+/** A job that runs shortly after the node's start and then once a day, and is retried until it succeeds. */
 
 import { DAY_MS } from '../../time/types.js';
 
-/** A node that keeps crashing does not fill the log, and one that starts has its clock by then. */
+/** The delay keeps a node in a crash loop from filling the log, and gives the clock time to synchronise. */
 const FIRST_MS = 60_000;
 const RETRY_MS = 60_000;
 
 export class DailyTurn {
   readonly #work: (closed: AbortSignal) => Promise<boolean>;
   readonly #closed = new AbortController();
-  /** Null while it works. */
+  /** Null while the job is running. */
   #timer: NodeJS.Timeout | null = null;
   #isWantedAgain = false;
 
-  /** @param work resolves whether it is done for today; never rejects */
+  /** @param work resolves with true if it is done for today; never rejects */
   constructor(work: (closed: AbortSignal) => Promise<boolean>) {
     this.#work = work;
     this.#after(FIRST_MS);
   }
 
-  /** Now or, if it is at work, once more afterwards: it may have looked already at what has changed. */
+  /** Runs the job now or, if it is running, once more afterwards, because that run may have missed the change. */
   again(): void {
     if (this.#timer === null) this.#isWantedAgain = true;
     else this.#after(0);

@@ -1,17 +1,20 @@
-/** What Linux says of the host of a node, from files alone: the unit of the service lets it start no package manager. */
+/** Collects facts about a node's Linux host from files alone, because the systemd unit does not let it run a package manager. */
 
 import { readFileSync, statSync } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../../authority/members/node-report.js';
 
-/** Those through which a node is attacked, or on which its time depends. */
+/** Packages that affect a node's security or its timekeeping. */
 const MATTERS =
   /^(chrony|nodejs|openssl|libssl[\d.]+(t64)?|libc6|systemd|openssh-server|nftables|iptables|ca-certificates)$/;
 const DPKG = 'var/lib/dpkg/status';
 const databases = [DPKG, 'var/lib/rpm/rpmdb.sqlite', 'var/lib/rpm/Packages', 'lib/apk/db/installed'];
 
-/** @param ownPorts of the node's listeners @param root of the file system */
+/**
+ * @param ownPorts the ports of the node's listeners
+ * @param root the root of the file system
+ */
 export function hostFacts(ownPorts: readonly number[], root = '/'): HostFacts {
   const read = (path: string): string => orNothing(() => readFileSync(join(root, path), 'utf8')) ?? '';
   const status = read('proc/self/status');
@@ -29,7 +32,7 @@ export function hostFacts(ownPorts: readonly number[], root = '/'): HostFacts {
   };
 }
 
-/** What cannot be read is not stated. */
+/** A fact that cannot be read is left out. */
 function orNothing<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** The files of which this program consists, as one digest. It reads them all and blocks: not for the main thread of a node. */
+/** Computes one digest of this program's installed files. It reads them all synchronously, so it must not run on a node's main thread. */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -13,7 +13,7 @@ interface PackageFile {
 const packageIn = (folder: string): PackageFile =>
   JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageFile;
 
-/** SHA-256 over what `sha256sum` prints for them, in the order of the bytes of their paths. @throws errors of the file system */
+/** SHA-256 of the `sha256sum` output for the files, sorted bytewise by path. @throws errors of the file system */
 export function installedFiles(root: string): InstalledFiles {
   const own = ['package.json', ...(packageIn(root).files ?? [])].filter((path) =>
     existsSync(join(root, path)),
@@ -32,9 +32,9 @@ export function installedFiles(root: string): InstalledFiles {
   return { count: paths.length, digest: new Uint8Array(list.digest()) };
 }
 
-/** Their folders. Not all of node_modules: a checkout has the tools for development there, too. */
+/** The folders of the run-time dependencies. A checkout also has development tools in node_modules, which are left out. */
 function packagesNeeded(root: string): readonly string[] {
-  // A set that grows while it is walked is walked to its new end.
+  // Iterating over a Set also visits the items that are added meanwhile.
   const folders = new Set(['.']);
   for (const folder of folders)
     for (const name of Object.keys(packageIn(join(root, folder)).dependencies ?? {})) {
@@ -44,7 +44,7 @@ function packagesNeeded(root: string): readonly string[] {
   return [...folders].slice(1);
 }
 
-/** As Node looks for it, but not above the root. */
+/** Resolves a package as Node does, but not above the root. */
 function resolved(root: string, from: string, name: string): string | null {
   const folder = join(from, 'node_modules', name);
   if (existsSync(join(root, folder, 'package.json'))) return folder;
@@ -56,7 +56,7 @@ function filesAt(root: string, path: string): readonly string[] {
   return readdirSync(join(root, path), { withFileTypes: true }).flatMap((entry) => {
     const inner = join(path, entry.name);
     if (entry.isDirectory()) return filesAt(root, inner);
-    // A link counts by what it leads to; one to a folder could lead in a circle.
+    // Links to files are followed. Links to folders are skipped, because they could form a cycle.
     return statSync(join(root, inner), { throwIfNoEntry: false })?.isFile() === true ? [inner] : [];
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Makes and confirms monthly reports when it is this node's turn (src/node/report-schedule.ts): one at a time, in small pieces beside
- * everything else that the node does.
+ * Makes and confirms monthly reports when the schedule assigns them to this node (src/node/report-schedule.ts). It works on one at a time,
+ * in small steps between the node's other work.
  */
 
 import { DEFAULT_REPORT_DAY } from '../../authority/policy.js';
@@ -20,7 +20,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 const LOOK_MS = 5_000;
 /** After an error. */
 const RETRY_MS = 600_000;
-/** While the clocks have not said yet when the month ended: each does it soon after midnight. */
+/** The retry delay until the clocks have recorded the end of the month, which each does soon after midnight. */
 const SOON_MS = 15_000;
 
 export class MonthlyReports {
@@ -30,10 +30,10 @@ export class MonthlyReports {
   readonly #timer: NodeJS.Timeout;
   #isBusy = false;
   #isClosed = false;
-  /** What has led to nothing, by when it may be tried again; for good if it never would. */
+  /** When each attempted task may be tried again; Infinity if a retry is pointless. */
   readonly #put = new Map<string, number>();
 
-  /** @param log this node's, up to a size */
+  /** @param log gives this node's log up to a size */
   constructor(core: NodeCore, log: (size: number) => ReportLog) {
     this.#core = core;
     this.#log = log;
@@ -75,7 +75,7 @@ export class MonthlyReports {
     return tasks.find((task) => (this.#put.get(nameOf(task)) ?? 0) <= at && isTurnOf(node, task, now));
   }
 
-  /** Whether the log of this node is the one of the cluster, and there is somebody to tell. */
+  /** Whether this node's log matches the cluster's, and the node can commit commands. */
   #isWhole(): boolean {
     const away = ['CATCHING_UP', 'LEDGER_DIVERGED', 'LOG_SUSPECT', 'SHUTTING_DOWN', 'NO_QUORUM'];
     return this.#core.impairments().every((reason) => !away.includes(reason));
@@ -91,7 +91,7 @@ export class MonthlyReports {
     }
     const result =
       task.kind === 'confirm' ? await this.#confirm(task, derived) : await this.#make(task, derived);
-    // Without an answer it may have been lost on the way; what was refused may be right later.
+    // An unanswered command may have been lost, and is retried at once. A refused one may be accepted later.
     if (result?.status === 'refused') this.#put.set(nameOf(task), performance.now() + RETRY_MS);
     else if (result?.status !== 'unknown') this.#put.set(nameOf(task), Infinity);
   }
@@ -117,13 +117,13 @@ export class MonthlyReports {
         'compare them with taactl report verify, and find out which node is wrong';
       options.environment.notifier.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
     } else if (typeof found !== 'string') {
-      // The site that made it may be lost before anybody has fetched the file.
+      // Store a copy, because the site that made the report may be lost before anybody has fetched the file.
       await this.#keep(found);
     }
     return new Promise((resolve) => testimony.reportDerived({ subscriber, month, number, hash }, resolve));
   }
 
-  /** Every node keeps it from the moment that it is on record. @returns the hash by which it is kept */
+  /** Stores the report as a document, which every node keeps once it is recorded. @returns the document's hash */
   async #keep({ file, report }: DerivedReport): Promise<Uint8Array> {
     const salt = saltOf(report.log.last);
     const hash = sha256(concat([salt, file]));
@@ -137,7 +137,7 @@ export class MonthlyReports {
 
   #failed(task: ReportTask, error: unknown): void {
     if (this.#isClosed) return;
-    // Its history is not ready yet.
+    // The node's history is not ready yet.
     if (error instanceof RpcError && error.reason === 'CATCHING_UP') {
       this.#put.set(nameOf(task), performance.now() + SOON_MS);
       return;
@@ -149,18 +149,18 @@ export class MonthlyReports {
   }
 }
 
-/** Whether there is something to report: after a report that was confirmed, only what says something else. */
+/** Whether to make the report. After a confirmed report, a new one is made only if its contents differ. */
 export const isToBeMade = (
   found: DerivedReport,
   task: ReportTask,
   before: Pick<ReportOnRecord, 'confirmed'> | undefined,
 ): boolean => found.report.number === task.number && (before?.confirmed == null || !found.saysNothingNew);
 
-/** Where nothing can be derived, whatever somebody reported is something else. */
+/** If no report can be derived, this is the hash of nothing, which differs from that of any report. */
 export const hashFound = (found: DerivedReport | NoReport): Uint8Array =>
   typeof found === 'string' ? sha256(new Uint8Array(0)) : found.hash;
 
-/** The same on every node that derives the report: 16 bytes of the leaf that it names. */
+/** The salt is the same on every node that derives the report: 16 bytes of the leaf that the report names. */
 export const saltOf = (last: Uint8Array): Uint8Array => last.slice(0, 16);
 
 const nameOf = (task: ReportTask): string =>

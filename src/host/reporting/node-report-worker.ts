@@ -1,4 +1,4 @@
-/** Reads what the daily report says of files and host, in a thread of its own: it takes seconds, and no heartbeat may wait for that. */
+/** The worker thread that collects file and host facts for the daily report. That takes seconds, and must not delay heartbeats. */
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -17,7 +17,7 @@ const NICE = 10;
 try {
   setPriority(0, NICE);
 } catch {
-  // Not permitted: it only takes its share then.
+  // Not permitted: the thread keeps its normal priority.
 }
 parentPort?.postMessage({
   files: installedFiles(findPackageRoot()),

@@ -68,14 +68,14 @@ export function reportDaily(node: Reporting): DailyTurn {
   });
 }
 
-/** @returns whether it is on record */
+/** @returns whether the report was recorded */
 async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
   const { core, config } = node;
   const member = memberOf(core.authority.membership().current, config.node);
-  // Cut off from the others, it would read all files every minute for nothing.
+  // Without a leader, the node would read all files every minute for nothing.
   if (core.authority.stateMachineVersion() < 6 || member === undefined || core.raft.status().leader === null)
     return false;
-  // The clocks in it would be missing for a day. But a node that never finds the time reports all the same.
+  // Wait for the clock, or the comparisons would be missing for a day. A node that never synchronises reports anyway.
   if (node.host.offset() === null && process.uptime() < FOR_THE_CLOCK_S) return false;
   const last = await lastReport(node);
   const { files, host } = await installation(config, closed);
@@ -109,7 +109,7 @@ interface Earlier {
   readonly report: NodeReport;
 }
 
-/** From the log, not from the disk: whoever changes the files could change a note of them, too. @throws RpcError */
+/** Reads the previous report from the log, because whoever changes the files could also change a note on disk. @throws RpcError */
 async function lastReport({ core, config, history }: Reporting): Promise<Earlier | null> {
   const filter = { type: 'nodeReport', node: config.node };
   const [leaf] = (await history.records({ filter, start: 0, end: null, limit: 1, newest: true })).leaves;
@@ -118,7 +118,7 @@ async function lastReport({ core, config, history }: Reporting): Promise<Earlier
   return { leaf, report: readNodeReport(new CborReader(record ?? new Map(), `leaf ${leaf}`)) };
 }
 
-/** Each report repeats the last change, so that the newest one is enough to ask whether it was approved. */
+/** Each report repeats the last change, so the newest report is enough to check whether that change was approved. */
 export function trackedSince<T extends Tracked>(
   last: { readonly leaf: number; readonly tracked: Tracked | undefined } | null,
   present: T,
@@ -195,7 +195,7 @@ function keysOf({ keys }: NodeConfig, member: Member, { chain }: TlsMaterial): r
   ];
 }
 
-/** A clock that is decades off is stated as far off as a record can say. */
+/** Clamps the offset of a clock that is decades off to the largest that a record can hold. */
 const stated = (ns: bigint) => durNs(ns > MAX_LENGTH ? MAX_LENGTH : ns < -MAX_LENGTH ? -MAX_LENGTH : ns);
 
 const compared = (

@@ -1,4 +1,4 @@
-/** Has reports laid out (./report-worker.ts), one after the other: on the day of the reports, audits keep the other processors. */
+/** Renders reports in a worker thread (./report-worker.ts), one at a time, so that audits keep the other processors on report day. */
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
@@ -14,7 +14,7 @@ export class ReportRenderer {
   #last: Promise<unknown> = Promise.resolve();
   readonly #closing = new AbortController();
 
-  /** @throws what the thread throws, and an AbortError once it is closed */
+  /** @throws the worker's error, or an AbortError once the renderer is closed */
   render(what: ToRender, namesOf: Naming): Promise<Rendered> {
     const rendered = this.#last.then(() => this.#render(what, namesOf));
     this.#last = rendered.catch(() => undefined);
@@ -33,7 +33,7 @@ export class ReportRenderer {
       name: 'taa-report',
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
     });
-    // While nobody waits for a message, an error would otherwise end the node.
+    // Without this listener, an error that occurs while no message is awaited would crash the node.
     worker.on('error', () => undefined);
     try {
       const [wanted] = (await once(worker, 'message', { signal })) as [NamesWanted];

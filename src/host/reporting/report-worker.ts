@@ -1,4 +1,4 @@
-/** Lays out one report in a thread of its own, and ends: a PDF takes seconds, and no heartbeat may wait for that. */
+/** The worker thread that renders one report and exits. A PDF takes seconds, and must not delay heartbeats. */
 
 import { once } from 'node:events';
 import { setPriority } from 'node:os';
@@ -11,32 +11,32 @@ import { pdfOf } from '../../report/rendering/pdf.js';
 import { reportPage } from '../../report/rendering/report-page.js';
 import type { Language } from '../../base/language.js';
 
-/** What the thread is started with. */
+/** The worker's input. */
 export interface ToRender {
   readonly file: Uint8Array;
   readonly language: Language;
 }
 
-/** What it says first. It is answered with `ReportNames`. */
+/** The worker's first message, which is answered with `ReportNames`. */
 export interface NamesWanted {
   readonly devices: readonly string[];
-  /** Hashes of their texts. */
+  /** Hashes of the notes' texts. */
   readonly notes: readonly Uint8Array[];
 }
 
-/** What it says last. */
+/** The worker's result. */
 export interface Rendered {
   readonly pdf: Uint8Array;
   readonly csv: Uint8Array;
 }
 
-/** Nobody waits for the second. */
+/** A low priority, because rendering is not urgent. */
 const NICE = 10;
 
 try {
   setPriority(0, NICE);
 } catch {
-  // Not permitted: it only takes its share then.
+  // Not permitted: the thread keeps its normal priority.
 }
 const node = parentPort as MessagePort;
 const { file, language } = workerData as ToRender;

@@ -1,6 +1,6 @@
 /**
- * What an operator should know of the node's clock although it needs no alarm, or before it does: sources that give no usable time,
- * and polling budgets that several starts in a row have used up. For `taactl status` and the journal.
+ * Warnings about the node's clock that need no alarm, or not yet: sources that give no usable time, and polling budgets that repeated
+ * starts have used up. They appear in `taactl status` and the log output.
  */
 
 import type { AnomalyEvent, ClockService, ClockStatus } from '../../clock/index.js';
@@ -17,7 +17,7 @@ function lengthOf(ns: bigint): string {
 }
 
 export interface BudgetConcern {
-  /** The clock waits for it now; otherwise only a restart would. */
+  /** True if the clock is waiting for the budget now; false if only a restart would have to wait. */
   readonly isWaiting: boolean;
   readonly message: string;
 }

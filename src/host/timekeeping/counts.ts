@@ -1,9 +1,9 @@
-/** Counts what the clock tells, by names of closed lists: what a server sends never becomes a label. */
+/** Counts clock events for the metrics. The keys come from fixed lists, so that data from a server never becomes a label. */
 
 import type { ClockEvent, ClockService } from '../../clock/index.js';
 import type { ClockCounts } from '../metrics/clock.js';
 
-/** RFC 5905 §7.4 and RFC 8915; whatever else comes is counted as one. */
+/** From RFC 5905 §7.4 and RFC 8915. Any other code is counted as `other`. */
 const kissCodes = ['RATE', 'DENY', 'RSTR', 'NTSN'];
 
 export class ClockEventCounts {
@@ -12,7 +12,7 @@ export class ClockEventCounts {
   readonly #transitions: Record<string, number> = {};
   readonly #kisses: Record<string, number> = {};
 
-  /** Counts for as long as the clock runs. @param earlier what it told before */
+  /** Counts for as long as the clock runs. @param earlier the events buffered until now */
   constructor(clock: ClockService, earlier: readonly ClockEvent[]) {
     for (const event of earlier) this.#count(event);
     clock.on((event) => this.#count(event));
@@ -34,7 +34,7 @@ export class ClockEventCounts {
         break;
       case 'transition':
         add(this.#transitions, event.reason);
-        // The third within an hour quarantines at once.
+        // The third disruption within an hour goes straight to quarantine.
         if (event.to === 'disrupted' || event.reason === 'repeatedDisruption') this.#disruptions++;
         break;
       case 'kod':

@@ -1,8 +1,7 @@
 /**
- * The clock of the host beside the TAA clock (criterion S5): a comparison on record every minute, and whether chronyd disciplines
- * the host as it must, at the start and every ten minutes, or every minute while it does not. Each change of what is wrong is told
- * and recorded; nothing is stopped for it, because the TAA clock does not follow the host's, and proves by itself when the host
- * disturbs it.
+ * Monitors the host's clock (criterion S5). It records a comparison with the TAA clock every minute, and checks that chronyd disciplines
+ * the host: at the start, then every ten minutes, or every minute while there is a problem. Changes in the findings are logged and
+ * recorded. They stop nothing, because the TAA clock does not follow the host's, and detects any disturbance itself.
  */
 
 import {
@@ -20,14 +19,11 @@ import type { ClockConfig } from '../config/clock.js';
 
 const COMPARE_MS = 60_000;
 const CHECK_MS = 600_000;
-/** Somebody is mending it, and wants to see whether that has helped. */
+/** Shorter, because an operator who is fixing the problem wants to see the effect. */
 const CHECK_AGAIN_MS = 60_000;
-/**
- * Further apart, the clock of the host is wrong: nothing that disciplines it leaves it there, and neither does a leap second, which
- * both repeat.
- */
+/** Beyond this offset the host's clock is wrong. No disciplined clock is that far off, even at a leap second, which both clocks repeat. */
 const WRONG_NS = 1_000_000_000n;
-/** While the TAA clock does not know the time there is nothing to compare: it is looked at again after so long. */
+/** The retry delay while the TAA clock does not know the time. */
 const COMPARE_RETRY_MS = 5_000;
 
 /** Host's clock − TAA clock, nanoseconds: within offset ± uncertainty. */
@@ -61,7 +57,7 @@ function lengthOf(ns: bigint): string {
   return seconds < 7_200 ? `${Math.round(seconds / 60)} minutes` : `${Math.round(seconds / 3_600)} hours`;
 }
 
-/** A host clock that is certainly wrong; null if it may be right. */
+/** A finding if the host's clock is certainly wrong; null if it may be right. */
 export function wrongClock({ offsetNs, uncertaintyNs }: HostClockOffset): HostClockFinding | null {
   if (magnitude(offsetNs) - uncertaintyNs <= WRONG_NS) return null;
   return {
@@ -80,11 +76,11 @@ export class HostClockWatch {
   readonly #notifier: Notifier;
   #checking: NodeJS.Timeout | null = null;
   #comparing: NodeJS.Timeout;
-  /** What the last look at its discipline found; null until the first one. */
+  /** The findings of the last check of chronyd; null before the first. */
   #undisciplined: readonly HostClockFinding[] | null = null;
   /** What the last comparison found. */
   #wrong: HostClockFinding | null = null;
-  /** All that was told last; null until the first time. */
+  /** The findings that were reported last; null before the first report. */
   #findings: readonly HostClockFinding[] | null = null;
   #closed = false;
 
@@ -102,12 +98,12 @@ export class HostClockWatch {
     return this.#findings ?? [];
   }
 
-  /** As of now. Looks at the host's clock for a millisecond. */
+  /** The current offset. Sampling the host's clock takes a millisecond. */
   offset(): HostClockOffset | null {
     return hostClockOffset(this.#clock.reading(), wallMinusMonoSharply(), this.#clock);
   }
 
-  /** Looks at the discipline of the host's clock, and tells what has changed since the last look. */
+  /** Checks how the host's clock is disciplined, and reports what has changed since the last check. */
   async check(): Promise<void> {
     const { hostClock, rhoFloorPpb } = this.#config;
     if (hostClock === null) return;
@@ -154,7 +150,7 @@ export class HostClockWatch {
   }
 
   #found(): void {
-    // Until the first look at its discipline nothing can be said to be in order; in a laboratory there may never be one.
+    // Do not report "in order" before the first check of chronyd, which a laboratory may never make.
     if (this.#undisciplined === null && this.#wrong === null && this.#findings === null) return;
     const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#undisciplined ?? [])];
     const before = this.#findings;

@@ -1,8 +1,8 @@
 /**
- * The node's own leap-seconds.list: read at start, read again when the file changes, and handed with what operators
- * entered to the clock. Whether it is the approved one is judged in the core, by its check word.
+ * Reads the node's leap-seconds.list at the start and whenever it changes, and passes it to the clock together with the operators' entries.
+ * The core decides by the list's hash whether it is the approved one.
  *
- * A file that cannot be used while the node runs changes nothing: the list that was read last stays, with an alarm.
+ * If the file becomes unusable while the node runs, the last good list stays in use, and an alarm is raised.
  */
 
 import { statSync } from 'node:fs';
@@ -32,8 +32,8 @@ export function readLeapList(file: string | null): LeapTable {
 }
 
 /**
- * A laboratory's reference is its own clock, not UTC: no leap second comes to it that this program does not know, however long ago
- * its list has ended. Any other list counts as it is.
+ * Extends the validity of the built-in list. A laboratory's reference is its own clock, not UTC, so it never meets an unknown leap second.
+ * Any other list is returned unchanged.
  */
 export const inLaboratory = (list: LeapTable): LeapTable =>
   list.hash === builtinLeapTable.hash ? { ...list, expiresPosix: 4_000_000_000n } : list;
@@ -50,7 +50,7 @@ export class LeapList {
   readonly #notifier: Notifier;
   readonly #timer: NodeJS.Timeout;
   #list: LeapTable;
-  /** Of the file when it was read here. Empty at first: since the clock was started with it, it may have changed. */
+  /** The file's stamp when it was last read here. Initially empty, because the file may have changed since the clock was started. */
   #stamp = '';
   #approved: ApprovedLeap | null = null;
 

@@ -1,9 +1,9 @@
 /**
- * The clock's share of the network between nodes: the keys of the clock datagrams are agreed over it, because it is where
- * nodes are mutually authenticated. What is agreed goes to the clock's thread and nowhere else.
+ * Connects the clock to the peer network. The keys for clock datagrams are agreed over that network, because it authenticates both nodes.
+ * The agreed keys go only to the clock's thread.
  *
- * Whose clocks are compared follows the members: until this node finds itself among them it is whoever the configuration
- * names, afterwards the members and nobody else. A member that the configuration does not name is found where its order says.
+ * The clock compares itself with the configured peers until this node is a member, and then only with the members. A member that is not in
+ * the configuration is reached at the address in its order.
  */
 
 import { PeerKeyAgreement, type ClockService } from '../../clock/index.js';
@@ -11,7 +11,7 @@ import { parseHostPort, type HostPort } from '../../wire/host-port.js';
 import type { PeerDirectory, PeerNetwork } from '../../node/peer-network.js';
 
 export interface ClockPeers {
-  /** The network for everything else. */
+  /** The peer network for all other messages. */
   readonly network: PeerNetwork;
   close(): void;
 }
@@ -22,7 +22,7 @@ export function connectClockPeers(
   names: {
     readonly cluster: string;
     readonly node: string;
-    /** Of the configuration, with the UDP address of each. */
+    /** The configured peers, with their UDP addresses. */
     readonly peers: readonly ConfiguredPeer[];
   },
 ): ClockPeers {
@@ -62,8 +62,8 @@ export interface ConfiguredPeer {
 }
 
 /**
- * Whose clocks are compared, and where: what the configuration says comes before the host and port number of the peers
- * listener in the member's order. One that nobody tells the address of is not compared.
+ * The peers whose clocks are compared, with their addresses. A configured address takes precedence over that of the peers listener in the
+ * member's order. A peer without any address is left out.
  */
 export function clockPeersOf(
   { members, complete }: PeerDirectory,

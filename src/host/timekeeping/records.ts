@@ -1,6 +1,6 @@
 /**
- * Clock events that become records: every change of state with its reason, every anomaly, and a periodic TAA − UTC(NICT) for
- * each source, also when no TSA asks. The clock runs before the node does: what it tells until then waits here.
+ * Turns clock events into records: every change of state with its reason, every anomaly, and a periodic TAA − UTC(NICT) for each source,
+ * even when no TSA asks. The clock starts before the node, so its early events are buffered here.
  */
 
 import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '../../clock/index.js';
@@ -12,7 +12,7 @@ import type { ClockConfig } from '../config/clock.js';
 import { ClockConcerns } from './concerns.js';
 import { HostClockWatch } from './host-clock.js';
 
-/** What keeps a clock from its time until somebody acts is told in the journal, too: without a quorum no record is read. */
+/** Anomalies that need an operator are also logged, because without a quorum their records cannot be read. */
 const toldInJournal: Partial<
   Record<AnomalyEvent['code'], { readonly severity: 'info' | 'warning' | 'alarm'; readonly code: string }>
 > = {
@@ -30,13 +30,12 @@ const toldInJournal: Partial<
   leapContradiction: { severity: 'alarm', code: 'LEAP_TABLE_STALE' },
 };
 
-/** A source that is asked more often is recorded this often: the samples in between are in the estimate. */
+/** A source is recorded at most this often. The samples in between still enter the estimate. */
 const COMPARISON_INTERVAL = 10n * NS_PER_S;
 
 /**
- * Keeps what the clock tells from now on, for those who cannot listen yet.
- *
- * @returns ends that, and gives what was told until then, in order
+ * Buffers the clock's events from now on, for listeners that do not exist yet.
+ * @returns a function that stops buffering and returns the events in order
  */
 export function collectEvents(clock: ClockService): () => readonly ClockEvent[] {
   const told: ClockEvent[] = [];
@@ -54,14 +53,12 @@ export class ClockRecords {
   readonly #unsubscribe: () => void;
   readonly #recorded = new Map<string, MonoNs>();
 
-  /** The clock of the host beside it. */
   readonly host: HostClockWatch;
   readonly #concerns: ClockConcerns;
 
   /**
-   * Sources under NTS are recorded as the exception to the allow-list that they are.
-   *
-   * @param earlier what the clock told before the node could record it
+   * Records each NTS source as an exception to the allow-list.
+   * @param earlier the events buffered before the node could record them
    */
   constructor(
     core: NodeCore,
@@ -86,7 +83,7 @@ export class ClockRecords {
     for (const event of earlier) this.#happened(event);
   }
 
-  /** What an operator should know of this node's clocks, a sentence each. */
+  /** Warnings for the operator about this node's clocks, one sentence each. */
   get warnings(): readonly string[] {
     return [...this.#concerns.warnings, ...this.host.findings.map(({ detail }) => detail)];
   }
@@ -128,7 +125,8 @@ export class ClockRecords {
   #found(event: AnomalyEvent): void {
     const { code, source, detail } = event;
     if (code === 'workerStopped') {
-      // Time would be served until its bound reaches the limit, audits accepted and never confirmed, and nothing would mend it.
+      // Fatal: otherwise time would be served until its bound reached the limit, and audits accepted but never confirmed, with no way to
+      // recover.
       this.#core.fail(new Error(detail));
       return;
     }

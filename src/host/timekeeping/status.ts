@@ -1,4 +1,4 @@
-/** What a node says of its clock, the clock's sources, the other nodes' clocks and leap seconds: the answer to AdminService.GetClock. */
+/** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
 import type { ApprovedLeap } from '../../authority/model.js';
 import type { ClockService, ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
@@ -9,7 +9,7 @@ import { clockStates, instantToProto, leapStates } from '../../wire/common-mappi
 
 export interface ClockKnowledge {
   readonly clock: Pick<ClockService, 'limits' | 'reading'>;
-  /** What the clock's worker said last; null before its first answer. */
+  /** The clock worker's latest status; null before its first answer. */
   readonly status: ClockStatus | null;
   /** The list that this node uses, and what the cluster approved. */
   readonly leapList: LeapTable;

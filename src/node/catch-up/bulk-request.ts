@@ -1,21 +1,18 @@
 /**
- * Bulk transfers: one request at a time, on the bulk lane. When a peer gives no answer, or none of
- * use, the next one is asked. The rate is limited, so that traffic for clients is not crowded out.
+ * Drives a bulk transfer: one request at a time, on the bulk lane. If a peer gives no usable answer, the next peer is asked. The rate is
+ * limited, so that traffic for clients is not crowded out.
  */
 
 import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 
-/** After this another peer is asked, too … */
+/** After this timeout another peer is asked as well. */
 const PATIENCE = 3n * NS_PER_S;
-/**
- * … but on a slow line every further question delays all answers,
- * so the wait adapts to how long answers take, up to this.
- */
+/** On a slow link every further request delays all answers, so the timeout adapts to the response time, up to this limit. */
 const LONGEST_PATIENCE = 60n * NS_PER_S;
 /**
- * The longest pause between questions for parts of one snapshot: its server
- * keeps it for this long, and whoever pulls it waits this long for that server.
+ * The longest pause between two requests for parts of a snapshot. The server keeps the snapshot, and the receiver waits for that server,
+ * for this long.
  */
 export const KEPT_FOR = 2n * LONGEST_PATIENCE;
 /** Pause after every peer has been asked in vain. */
@@ -26,7 +23,7 @@ const FORGIVE = 12;
 export const PULL_RATE = 32 << 20;
 
 export interface BulkPeers {
-  /** Who may be asked, without this node. */
+  /** The peers that may be asked, without this node. */
   readonly peers: () => readonly string[];
   /** @returns false if the peer cannot be reached now */
   readonly send: (to: string, message: Uint8Array) => boolean;
@@ -42,34 +39,34 @@ export class BulkRequest {
   #asked = 0;
   #failures = 0;
   #peer: string | null = null;
-  /** The connection to it broke since. */
+  /** Whether the connection to `#peer` has broken since the request was sent. */
   #isLost = false;
-  /** Peers that were asked since the last useful answer: a late answer of any of them is as good. */
+  /** Peers that were asked since the last useful answer. A late answer from any of them is accepted. */
   readonly #awaited = new Set<string>();
   /** When the first of them was asked, or the last useless answer came. */
   #since = 0n;
   #patience = PATIENCE;
   #deadline = 0n;
-  /** Not before: the rate. */
+  /** The earliest time at which the rate limit allows the next request. */
   #notBefore = 0n;
   #cancelTimer: (() => void) | null = null;
   #stopped = false;
-  /** Did not answer in time, or could not be asked: the others come first. */
+  /** Peers that timed out or were unreachable. The other peers are asked first. */
   readonly #silent = new Set<string>();
 
-  /** @param next what to ask for now; null for nothing */
+  /** @param next returns the request to send now, or null if there is none */
   constructor(net: BulkPeers, next: () => SnapshotMessage | null) {
     this.#net = net;
     this.#next = next;
   }
 
-  /** An answer came. @returns whether this peer was asked for what is needed now */
+  /** Notes that a peer answered. @returns whether this peer was sent the current request */
   heard(peer: string): boolean {
     this.#silent.delete(peer);
     return this.#awaited.has(peer);
   }
 
-  /** Asks, if nothing is under way. */
+  /** Sends the next request, unless one is outstanding. */
   go(): void {
     if (this.#stopped || this.#peer !== null || this.#cancelTimer !== null) return;
     const wait = this.#notBefore - this.#net.mono();
@@ -77,7 +74,7 @@ export class BulkRequest {
     else this.#ask();
   }
 
-  /** The answer was of use: `bytes` of the rate are spent. */
+  /** Reports a useful answer, and charges its `bytes` to the rate limit. */
   answered(bytes: number): void {
     this.#peer = null;
     this.#failures = 0;
@@ -89,7 +86,7 @@ export class BulkRequest {
     this.go();
   }
 
-  /** The answer was of no use: asks another peer. */
+  /** Reports a useless answer, and asks another peer. */
   useless(): void {
     this.#since = this.#net.mono();
     this.#askAnother();
@@ -125,7 +122,7 @@ export class BulkRequest {
     if (peer === this.#peer) this.#isLost = true;
   }
 
-  /** Twice what this answer has taken so far. */
+  /** Sets the timeout to twice the time that this answer has taken so far. */
   #learnPatience(): void {
     this.#patience = clamp(2n * (this.#net.mono() - this.#since), PATIENCE, LONGEST_PATIENCE);
   }
@@ -149,7 +146,7 @@ export class BulkRequest {
     const to = peers[this.#asked % Math.max(1, peers.length)];
     const request = to === undefined ? null : this.#next();
     if (to === undefined || request === null) return;
-    // A peer that cannot be reached says nothing about how slow the line is.
+    // An unreachable peer says nothing about the speed of the link.
     if (!this.#net.send(to, encodeSnapshotMessage(request))) {
       this.#silent.add(to);
       this.#askAnother();

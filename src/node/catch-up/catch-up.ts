@@ -1,8 +1,8 @@
 /**
- * Catching up by snapshot, from both sides: serving nodes that were left behind, and pulling when this
- * node was. In order: the small snapshot (./snapshot-pull.ts) is installed and the node takes part again;
- * then what it left out is fetched (./ledger-fill.ts), and only then does the ledger count as complete.
- * A node that cannot read its old ledger first makes sure that somebody has its records (./former-ledger.ts).
+ * Catching up by snapshot, on both sides: serving lagging peers, and pulling when this node lags. First the small snapshot
+ * (./snapshot-pull.ts) is installed and the node takes part again. Then the older records are fetched (./ledger-fill.ts), and only then
+ * does the ledger count as complete. A node that cannot read its old ledger first makes sure that a peer has its records
+ * (./former-ledger.ts).
  */
 
 import { fillStart } from '../../audit/fill.js';
@@ -41,7 +41,7 @@ export function digestPace(limits: RaftLimits): DigestPace {
   return { bytes: trimBytes, interval: durNs(trim < DIGEST_INTERVAL ? trim : DIGEST_INTERVAL) };
 }
 
-/** A proposed digest that was not applied by then is proposed again. */
+/** A digest that is not applied within this timeout is proposed again. */
 const DIGEST_PATIENCE = 5n * NS_PER_S;
 
 export interface CatchUpDeps {
@@ -49,17 +49,17 @@ export interface CatchUpDeps {
   readonly store: LedgerStore;
   readonly ledger: Ledger;
   readonly origin: LedgerOrigin | null;
-  /** The snapshot that this node kept for others. */
+  /** The snapshot that this node kept for lagging peers. */
   readonly kept: RecordedState | null;
-  /** False for a ledger that holds nothing but its birth. */
+  /** False for a ledger that holds only its bootstrap records. */
   readonly begun: boolean;
   readonly pace: DigestPace;
   /** Bytes a second to pull; `PULL_RATE` by default. */
   readonly rate?: number | undefined;
   readonly peers: () => readonly string[];
-  /** Whose lines publish a checkpoint after these changes of the members; of the first ones if they do not hold. */
+  /** The checkpoint policy after these membership changes, or that of the genesis if they do not verify. */
   readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
-  /** How the members changed until a checkpoint of this size. */
+  /** The membership changes up to a checkpoint of this size. */
   readonly members: (size: number) => readonly MembershipStep[];
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
   readonly appliedIndex: () => number;
@@ -67,16 +67,16 @@ export interface CatchUpDeps {
   readonly appliedBytes: () => number;
   readonly log: () => { readonly firstIndex: number; readonly appliedIndex: number; readonly term: number };
   readonly readLog: RaftLogStore['read'];
-  /** Not null: the log is damaged and can be repaired in place. */
+  /** Null unless the log is damaged and can be repaired in place. */
   readonly repair: LogRepairDeps | null;
   readonly proposeDigest: () => void;
-  /** Ends this life of the node's parts and begins another one with the snapshot. */
+  /** Stops the node's components and creates new ones from the snapshot. */
   readonly install: (snapshot: ProvenSnapshot) => void;
-  /** Every record since the birth is here, verified and durable. */
+  /** Called when every record since the bootstrap is stored, verified and durable. */
   readonly completed: () => void;
-  /** Null: a peer has the records that this node cannot read any more; else nobody has, and this is what helps. */
+  /** Called with null if a peer has the records that this node can no longer read, or with a remedy if none has. */
   readonly recordsSought: (remedy: string | null) => void;
-  /** What peers say of documents comes on the same lane. */
+  /** Receives messages about documents, which use the same lane. */
   readonly documents?: ((from: string, message: DocumentMessage) => void) | undefined;
   readonly diverged: (detail: string) => void;
   readonly fatal: (error: Error) => void;
@@ -87,7 +87,7 @@ export class CatchUp {
   readonly #server: SnapshotServer;
   readonly #pull: SnapshotPull;
   readonly #bulk: BulkPeers;
-  /** Not null until somebody has the records of the ledger that this node cannot read. */
+  /** The running search for a peer that has the records of the unreadable former ledger, or null. */
   #search: { readonly records: RecordsSearch; least: number } | null = null;
   #fill: LedgerFill | null = null;
   readonly #repair: LogRepair | null;
@@ -158,12 +158,12 @@ export class CatchUp {
     return this.#fill === null && !this.behind;
   }
 
-  /** This node lacks entries that no log holds for it. */
+  /** Whether this node lacks entries that it cannot get from any log. */
   get behind(): boolean {
     return this.#pull.active || this.#search !== null || this.#former !== null;
   }
 
-  /** The ledger that this node cannot read and has not left. */
+  /** The unreadable former ledger, until this node has switched to the new one. */
   get #former(): FormerLedger | null {
     const { former = null } = this.#deps.store;
     return former?.leave == null ? null : former;
@@ -179,7 +179,7 @@ export class CatchUp {
     this.#repair?.start();
   }
 
-  /** Apply made the digest of a state a record. */
+  /** Called when apply has recorded the digest of a state. */
   recorded(state: RecordedState): void {
     const { appliedBytes, environment } = this.#deps;
     this.#digestAt = { index: state.index, bytes: appliedBytes(), time: environment.mono() };
@@ -187,7 +187,7 @@ export class CatchUp {
     this.#server.keep(state);
   }
 
-  /** Nothing below this entry can be had from logs. */
+  /** Requests a snapshot, because the logs no longer hold the entries below `firstIndex`. */
   needed(firstIndex: number): void {
     const former = this.#former;
     if (this.#search !== null) this.#search.least = Math.max(this.#search.least, firstIndex - 1);
@@ -199,7 +199,7 @@ export class CatchUp {
     const { recordsSought, fatal } = this.#deps;
     return new RecordsSearch(this.#bulk, former, {
       found: () => {
-        // Stopped meanwhile: the parts that come after this one go on with the new ledger.
+        // Stopped meanwhile: the next components continue with the new ledger.
         if (this.#search === null) return;
         const { least } = this.#search;
         this.#search = null;
@@ -221,8 +221,8 @@ export class CatchUp {
   }
 
   /**
-   * A finished repair and an installed snapshot both restart the parts of the node, and
-   * only one of them may: a snapshot that is still being pulled is not needed any more.
+   * A finished repair and an installed snapshot both restart the node's components, and only one of them may. So a snapshot that is still
+   * being pulled is abandoned.
    */
   #repaired(): void {
     this.#pull.stop();
@@ -238,7 +238,7 @@ export class CatchUp {
         if (error === null) repair.repaired();
         else fatal(error);
       });
-    // A log that begins with the first entry makes the ledger again, and nobody else has to have the records.
+    // A log that begins with the first entry rebuilds the ledger, so no peer has to have the records.
     repair.store.load((error, log) => {
       if (log === undefined) fatal(error ?? new Error('the log gave nothing'));
       else if (log.firstIndex === 1) leave();
@@ -257,7 +257,6 @@ export class CatchUp {
     else this.#fill?.receive(from, message);
   }
 
-  /** The connection to a peer broke. */
   lost(peer: string): void {
     this.#pull.lost(peer);
     this.#repair?.lost(peer);
@@ -265,8 +264,8 @@ export class CatchUp {
   }
 
   /**
-   * @param leads whether this node is the one that proposes digests
-   * @param erasure the last entry that erased something: logs and backups can do without what came before once a snapshot holds it
+   * @param leads whether this node is the leader, which proposes the digests
+   * @param erasure the last entry that erased something: once a snapshot covers it, logs and backups can drop the earlier entries
    */
   tick(leads: boolean, erasure = 0): void {
     this.#search?.records.tick();
@@ -288,7 +287,7 @@ export class CatchUp {
     this.#fill?.stop();
   }
 
-  /** Replaces the ledger's image by the snapshot: one write, then a sync. */
+  /** Replaces the stored ledger snapshot by the received one: one write, then a sync. */
   write({ image, term, kept, checkpoint }: ProvenSnapshot, done: (error: Error | null) => void): void {
     const { store, ledger, origin, begun } = this.#deps;
     const { size, appliedIndex, appliedTime } = image;
@@ -302,7 +301,7 @@ export class CatchUp {
         bodies: [],
         checkpoints: [checkpoint],
         image,
-        // The log will begin behind it, so this node must be able to hand it on.
+        // The log will begin after this snapshot, so this node must be able to serve it to peers.
         kept: encodeKept(kept),
         origin: {
           appliedIndex,

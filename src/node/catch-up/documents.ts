@@ -1,7 +1,7 @@
 /**
- * Sees to it that this node has the documents that records name, and no others: it fetches what it lacks from the other nodes, piece by
- * piece, and removes what was erased. Apply cannot see files, so whoever proposes an order that names some waits first until a majority
- * has them on disk (`spread`): then no single disk can lose one that the log speaks of.
+ * Replicates documents, so that this node has exactly those that records name: it fetches missing ones from peers piece by piece, and
+ * removes erased ones. Apply cannot see files, so a node that proposes an order naming documents first waits until a majority has them on
+ * disk (`replicate`). Then the loss of one disk cannot lose a document that the log names.
  */
 
 import type { RegisterState } from '../../authority/entries/register-state.js';
@@ -11,14 +11,14 @@ import { BulkRequest } from './bulk-request.js';
 import type { DocumentPiece, DocumentStore } from '../environment.js';
 import { encodeSnapshotMessage, PART_BYTES, type DocumentMessage } from './snapshot-messages.js';
 
-/** Bytes a second that a node fetches: audits under way must not feel it. */
+/** The fetch rate in bytes a second, low enough not to disturb running audits. */
 const RATE = 4 << 20;
 /** How often peers are asked again whether they have a document. */
 const ASK_AGAIN = durNs(NS_PER_S);
-/** A start does not wait for thousands of documents to be gone through. */
+/** The first scan is delayed, so that thousands of documents do not slow down the start. */
 const FIRST_LOOK = 3n * NS_PER_S;
 const TIDY_EVERY = 3600n * NS_PER_S;
-/** Documents that peers asked this node to take and that no record names yet. */
+/** The limit on documents that peers have offered and that no record names yet. */
 const MAX_OFFERED = 1_024;
 
 export interface DocumentsDeps {
@@ -26,7 +26,7 @@ export interface DocumentsDeps {
   readonly register: () => RegisterState;
   /** Members without this node. */
   readonly peers: () => readonly string[];
-  /** Members of whom a majority has to have a document. */
+  /** The members of which a majority must have a document. */
   readonly voters: () => readonly string[];
   readonly node: string;
   /** A message of ./snapshot-messages.ts. @returns false if the peer cannot be reached now */
@@ -35,7 +35,7 @@ export interface DocumentsDeps {
   readonly timers: Timers;
 }
 
-/** How far documents have come: who has all of them, and how many voters must. */
+/** The progress of a replication: the voters that have all of the documents, and how many are needed. */
 export interface Spread {
   readonly holders: readonly string[];
   readonly needed: number;
@@ -52,17 +52,17 @@ interface Waiting {
 export class Documents {
   readonly #deps: DocumentsDeps;
   readonly #request: BulkRequest;
-  /** What is to be fetched, by hash, the next one first, with those who said that they have it. */
+  /** The documents to fetch, by hash and in order, each with the peers that said that they have it. */
   readonly #missing = new Map<string, { readonly hash: Uint8Array; readonly sources: Set<string> }>();
-  /** Who wants to hear when this node has a document. */
+  /** By document: the peers to notify when this node has it. */
   readonly #askers = new Map<string, Set<string>>();
-  /** Which peers have a document, for those that somebody waits for. */
+  /** By document whose replication is awaited: the peers that have it. */
   readonly #holders = new Map<string, Set<string>>();
   #waiting: readonly Waiting[] = [];
   /** Where the next piece of the first missing document begins. */
   #at = 0;
   #isStoring = false;
-  /** The newest leaf whose documents were looked at, and how long the lists were. */
+  /** The newest leaf whose documents were scanned, and the lengths of the lists at that time. */
   #seen = { leaf: -1, documents: 0, erased: 0 };
   readonly #lookFrom: bigint;
   #askAt = 0n;
@@ -77,22 +77,22 @@ export class Documents {
     this.#lookFrom = mono() + FIRST_LOOK;
   }
 
-  /** Documents that records name and this node still lacks. */
+  /** The number of documents that records name and this node still lacks. */
   get lacking(): number {
     return [...this.#missing.keys()].filter((name) => this.#deps.register().documents.has(name)).length;
   }
 
-  /** Why the last one could not be stored, as a sentence; null if it could. */
+  /** Why the last document could not be stored, as a sentence; null if it was stored. */
   get problem(): string | null {
     return this.#problem;
   }
 
-  /** Another state took the place of the one before: all its documents are looked at again. */
+  /** Called when the state was replaced: all of its documents are scanned again. */
   restored(): void {
     this.#seen = { leaf: -1, documents: 0, erased: 0 };
   }
 
-  /** @param isCurrent this node has applied what the others have: an older state may call for the erasure of what was added anew */
+  /** @param isCurrent whether this node has caught up: an older state may demand the erasure of a document that was added again */
   tick(isCurrent: boolean): void {
     const now = this.#deps.mono();
     const mayLook = isCurrent && now >= this.#lookFrom;
@@ -104,7 +104,7 @@ export class Documents {
     if (mayLook && now >= this.#tidyAt) {
       this.#tidyAt = now + TIDY_EVERY;
       const { documents } = this.#deps.register();
-      // What cannot be removed now can be an hour later.
+      // Errors are ignored: the removal is retried an hour later.
       this.#deps.store.tidy(
         (name) => documents.has(name),
         () => undefined,
@@ -114,7 +114,7 @@ export class Documents {
     this.#settle(now);
   }
 
-  /** `done` as soon as a majority of the voters has these documents on disk, or when `patience` ends. */
+  /** Calls `done` as soon as a majority of the voters has these documents on disk, or after `timeout`. */
   spread(hashes: readonly Uint8Array[], patience: DurNs, done: (spread: Spread) => void): void {
     const { store, mono } = this.#deps;
     for (const hash of hashes) if (!store.has(hash)) this.#fetch(hash, null);
@@ -150,8 +150,8 @@ export class Documents {
   // ---- what records name ---------------------------------------------------------------------------------------------
 
   /**
-   * The lists only grow at their ends, so that what was looked at is not looked at again.
-   * @param isThorough also if they are as long as before: one may have come and one gone
+   * Scans the register for new and erased documents. Its lists grow only at their ends, so earlier items are skipped.
+   * @param isThorough scan even if the lengths are unchanged: one document may have been added and one removed
    */
   #look(isThorough: boolean): void {
     const { documents, erased } = this.#deps.register();
@@ -195,7 +195,7 @@ export class Documents {
     return this.#missing.values().next().value;
   }
 
-  /** Those who say that they have it; everybody while nobody does. */
+  /** The peers that said that they have the next document, or all peers if none did. */
   #sources(): readonly string[] {
     const peers = this.#deps.peers();
     const having = peers.filter((peer) => this.#first?.sources.has(peer));
@@ -229,13 +229,13 @@ export class Documents {
     });
   }
 
-  /** This peer does not have it, or its copy is damaged, or this disk is full: the others have their turn. */
+  /** Moves a document to the end of the queue: the peer lacks it, its copy is damaged, or the local disk is full. */
   #postpone(from: string, hash: Uint8Array): void {
     const name = hexOf(hash);
     const missing = this.#missing.get(name);
     this.#forget(hash);
     missing?.sources.delete(from);
-    // One that no record names yet may never be named: whoever needs it says so again.
+    // A document that no record names yet may never be named. A peer that needs it replicated will ask again.
     const isNeeded = this.#deps.register().documents.has(name) || this.#waiting.length > 0;
     if (missing !== undefined && (isNeeded || missing.sources.size > 0)) this.#missing.set(name, missing);
     this.#request.useless();

@@ -1,6 +1,6 @@
 /**
- * Carries an erasure of names and contacts to the disks of this node. They stand in the ledger as detached bodies, and in the entries of
- * the consensus log that brought them. It goes by the state and not by the order, so that a node that was killed or away catches up.
+ * Carries out an erasure of names and contacts on this node's disks. They are stored in the ledger as detached bodies, and in the Raft
+ * entries that carried them. It is driven by the state and not by the order, so that a node that was killed or away catches up.
  */
 
 import type { NamesState } from '../../authority/subscribers/names.js';
@@ -11,12 +11,12 @@ export interface ErasureLook {
   /** False while old bodies are fetched, perhaps from a peer that has not erased yet. */
   readonly isLedgerComplete: boolean;
   readonly eraseBodies: (hashes: readonly Uint8Array[]) => void;
-  /** The consensus log up to this entry. */
+  /** Discards the Raft log up to this entry. */
   readonly giveUpLog: (index: number) => void;
 }
 
 export class Erasures {
-  /** The record of the last one that was carried out; null: none in this life, or it must be done again. */
+  /** The leaf of the last erasure that was carried out; null if there was none yet, or if it must be repeated. */
   #done: number | null = null;
   #wasComplete = false;
 
@@ -24,7 +24,7 @@ export class Erasures {
     if (isLedgerComplete && !this.#wasComplete) this.#done = null;
     this.#wasComplete = isLedgerComplete;
     const { erasure, erased } = names;
-    // A backup ends with what is published, and must not lack a body without the record that says why.
+    // Wait for publication: a backup ends at a published checkpoint, and must not lack a body without the record of its erasure.
     if (erasure === null || erasure.leaf === this.#done || erasure.leaf >= publishedSize) return;
     this.#done = erasure.leaf;
     eraseBodies([...erased.values()]);

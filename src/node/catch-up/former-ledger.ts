@@ -1,9 +1,10 @@
 /**
- * A node whose ledger is in a database that this program cannot open (`FormerLedger` in src/audit/storage.ts) builds it anew.
+ * Rebuilds a ledger whose database this program cannot open (`FormerLedger` in src/audit/storage.ts).
  *
- * It leaves the old one only when a peer answers that has every record: if all nodes were started like this at once, each would otherwise
- * install a snapshot from another one that lacks the old records as well. Until then it neither leads nor counts as complete. The old one
- * is removed once the new one is whole, on the disk, and agrees with a published checkpoint that covers all that this node had cosigned.
+ * The node abandons the old ledger only when a peer answers that it has every record. Otherwise, if all nodes were started like this at
+ * once, each would install a snapshot from another one that also lacks the old records. Until then the node neither leads nor counts as
+ * complete. The old ledger is removed once the new one is complete, durable, and agrees with a published checkpoint that covers everything
+ * this node had cosigned.
  */
 
 import type { FormerLedger, LedgerStore } from '../../audit/storage.js';
@@ -14,20 +15,20 @@ import type { Condition } from '../health/condition.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 
 const ASK_INTERVAL = NS_PER_S;
-/** Connections take a moment after a start; then the operator is told that nobody has the records. */
+/** Connections take a moment after a start. After this timeout the operator is told that no peer has the records. */
 const PATIENCE = 10n * NS_PER_S;
-/** Only a node with a complete ledger tells of bodies, and after this hash there are none to send. */
+/** Only a node with a complete ledger answers a request for bodies, and after this hash there are none to send. */
 const LAST_HASH = new Uint8Array(32).fill(0xff);
 
 export interface SearchListener {
-  /** Somebody has every record, and the old ledger is left. */
+  /** Called when a peer has every record, and the old ledger has been abandoned. */
   readonly found: () => void;
-  /** Nobody has answered so for a while. */
+  /** Called when no such peer has answered within the timeout. */
   readonly nobody: (remedy: string) => void;
   readonly fatal: (error: Error) => void;
 }
 
-/** Looks for a peer that has every record, and then leaves the old ledger. */
+/** Searches for a peer that has every record, and then abandons the old ledger. */
 export class RecordsSearch {
   readonly #net: Pick<BulkPeers, 'peers' | 'send' | 'mono'>;
   readonly #former: FormerLedger;
@@ -68,7 +69,7 @@ export class RecordsSearch {
   }
 }
 
-/** @param remedy as `SearchListener.nobody` is told; null: somebody has them */
+/** @param remedy as passed to `SearchListener.nobody`; null if a peer has the records */
 export function noteRecordsSought(condition: Condition, node: string, remedy: string | null): void {
   if (remedy === null) condition.clear('CATCHING_UP');
   else
@@ -78,7 +79,7 @@ export function noteRecordsSought(condition: Condition, node: string, remedy: st
     );
 }
 
-/** What must hold of the new ledger before the old one goes. */
+/** The facts about the new ledger that decide whether the old one may be removed. */
 export interface NewLedger {
   readonly isWhole: boolean;
   /** Size of the newest published checkpoint that it agrees with. */
@@ -104,7 +105,7 @@ export class FormerRemoval {
     const tell = (message: string): void =>
       this.#notifier.notify({ severity: 'info', code: 'LEDGER_MOVED', message });
     this.#store.sync((unsynced) => {
-      // What failed ends the process elsewhere; the next one looks again.
+      // A failed sync ends the process elsewhere, and the next start checks again.
       if (unsynced !== null) return;
       former.remove((error) =>
         tell(

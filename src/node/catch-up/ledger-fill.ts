@@ -15,7 +15,7 @@ import { MAX_BUNDLES, MAX_TILES, type SnapshotMessage } from './snapshot-message
 export interface LedgerFillDeps extends BulkPeers {
   readonly ledger: Ledger;
   readonly store: Pick<LedgerStore, 'write' | 'sync'>;
-  /** Everything is here, verified and durable. */
+  /** Called when every record is stored, verified and durable. */
   readonly done: () => void;
   readonly fatal: (error: Error) => void;
 }
@@ -34,7 +34,7 @@ export class LedgerFill {
   #sincePlace = 0;
   /** Peers that say there are no more bodies after this position (true), or that gave no useful answer (false). */
   readonly #ends = new Map<string, boolean>();
-  /** An answer is being checked or written. */
+  /** True while an answer is being checked or written. */
   #busy = false;
   #over = false;
 
@@ -158,10 +158,7 @@ export class LedgerFill {
     }
   }
 
-  /**
-   * The tree does not say how many bodies there are, and a single peer
-   * may lie: a second one must say so too, if there is any that can.
-   */
+  /** The tree does not say how many bodies there are, and a single peer may lie. So a second peer must confirm the end, if one can. */
   #noMore(from: string, knows: boolean): void {
     this.#ends.set(from, knows);
     const agreeing = [...this.#ends.values()].filter((says) => says).length;
@@ -174,7 +171,7 @@ export class LedgerFill {
     return fillAfter(position, count, this.#origin.size, this.#origin.present);
   }
 
-  /** One after the other; a wrong piece makes the whole answer useless. */
+  /** Checks the pieces one after the other. One wrong piece makes the whole answer useless. */
   #inOrder<T>(
     items: readonly T[],
     check: (item: T, done: (right: boolean) => void) => void,
@@ -238,7 +235,7 @@ export class LedgerFill {
     this.#writePlace(null, () => store.sync(this.#told(finished)));
   }
 
-  /** What the disk answers: nothing follows after the end, or after an error. */
+  /** Wraps `task` as a storage callback. It does not run after a stop or an error. */
   #told(task: () => void): (error: Error | null) => void {
     return (error) => {
       if (this.#over) return;

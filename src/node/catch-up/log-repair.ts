@@ -23,12 +23,12 @@ import type { SnapshotMessage } from './snapshot-messages.js';
 const MOST_MISSED_TERMS = 1 << 16;
 
 export interface LogRepairDeps {
-  /** The last entry that must be there. */
+  /** The last entry that the repaired log must hold. */
   readonly until: number;
   readonly store: RaftLogStore;
   /** The base of the snapshot that the ledger was installed from, or null. */
   readonly installed: LogBase | null;
-  /** The log is whole: the node begins a new life. */
+  /** Called when the log is repaired: the node then restarts its components. */
   readonly repaired: () => void;
   readonly fatal: (error: Error) => void;
 }
@@ -47,13 +47,13 @@ export class LogRepair {
   readonly #deps: LogRepairDeps & { readonly trimmed: (firstIndex: number) => void };
   readonly #request: BulkRequest;
   #last: number | null = null;
-  /** Where the terms of what is left begin. */
+  /** Where each term begins in the remaining log. */
   #termRuns: LogImage['termRuns'] = [];
   #baseTerm = 0;
-  /** Up to here what is left is known to be committed. */
+  /** Up to this index the remaining log is known to be committed. */
   #proven = 0;
   #hardState: HardState | null = null;
-  /** Entries of a later term are not believed. */
+  /** Entries of a later term than this are rejected. */
   #latestTerm = 0;
   #busy = false;
   #over = false;
@@ -140,7 +140,7 @@ export class LogRepair {
     else this.#compare(this.#last, message.entries);
   }
 
-  /** @param entries committed, from `last` on */
+  /** @param entries committed entries, from index `last` on */
   #compare(last: number, [same, ...later]: readonly Entry[]): void {
     if (same === undefined) this.#request.useless();
     else if (same.term !== this.#lastTerm) this.#forget();

@@ -1,8 +1,9 @@
 /**
- * The replicated state at a published checkpoint, proven by nothing but the genesis: what a backup holds, and what a restore begins with.
+ * Proves the replicated state at a published checkpoint from the genesis alone. A backup holds this state, and a restore begins with it.
  *
- * Entries are applied to a snapshot until the tree has the size of the checkpoint. If it then has its root, the records are the published
- * ones; one of them is the digest of the snapshot, so that is the published state. Who may sign follows from the genesis by signed steps.
+ * Entries are applied to a snapshot until the tree has the size of the checkpoint. If the roots then match, the records are the published
+ * ones; one of them is the digest of the snapshot, so the state is the published one. The permitted signers follow from the genesis by
+ * signed membership steps.
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
@@ -23,9 +24,9 @@ import type { Genesis } from '../../verify/genesis.js';
 import { policyAfter } from '../membership/member-history.js';
 
 export interface StateClaim {
-  /** Null: the entries begin with the birth. */
+  /** The snapshot to start from; null if the entries begin with the bootstrap. */
   readonly kept: RecordedState | null;
-  /** From the one after the snapshot on. There may be more than are needed. */
+  /** The entries after the snapshot. There may be more than are needed. */
   readonly entries: readonly Entry[];
   /** A signed note. */
   readonly checkpoint: Uint8Array;
@@ -33,15 +34,15 @@ export interface StateClaim {
 
 export interface PublishedState {
   readonly checkpoint: Uint8Array;
-  /** Whatever it reads from the store, it checks against the published root. */
+  /** This ledger checks everything that it reads from the store against the published root. */
   readonly ledger: Ledger;
   readonly authority: Authority;
   readonly image: LedgerImage;
   /** The entry before `entries`. */
   readonly base: LogBase;
-  /** Those that were needed. */
+  /** The entries that were needed to reach the checkpoint. */
   readonly entries: readonly Entry[];
-  /** What they carried. */
+  /** The detached bodies that those entries carried. */
   readonly bodies: readonly DetachedBody[];
 }
 

@@ -1,9 +1,9 @@
 /**
- * The small snapshot that a node left behind installs: the replicated state and the edge of the tree as of one entry.
+ * Verifies the small snapshot that a lagging node installs: the replicated state and the edge of the tree as of one entry.
  *
- * It is accepted for its proof alone: its state has the digest that a record names, the record stands in a published
- * checkpoint, and the snapshot's tree is a prefix of that checkpoint's, which also continues the tree of the node
- * itself. The record also proves the term of the last entry, which becomes that of the log's base.
+ * It is accepted on its proof alone: its state has the digest that a record names, a published checkpoint covers that record, and the
+ * snapshot's tree is a prefix of that checkpoint's, which also continues the node's own tree. The record also proves the term of the last
+ * entry, which becomes that of the log's base.
  */
 
 import { imageFault } from '../../audit/ledger.js';
@@ -25,11 +25,11 @@ export type SnapshotVerdict =
   | {
       readonly ok: true;
       readonly image: LedgerImage;
-      /** Of the last entry. */
+      /** The term of the last entry. */
       readonly term: number;
       readonly publishedSize: number;
     }
-  /** `diverged`: it is proven, and continues another tree than this node's own, which no quorum has signed. */
+  /** `diverged`: the snapshot is proven but does not continue this node's tree, which therefore no quorum has signed. */
   | { readonly ok: false; readonly fault: string; readonly diverged: boolean };
 
 export function verifySnapshot(
@@ -66,7 +66,7 @@ export function verifySnapshot(
   }
   if (own.size > 0) {
     const { prefix } = proof;
-    // Whoever sends it may be wrong, or lie: only what is proven about the published tree says anything about this node's.
+    // The sender may be wrong or lie: only a proof about the published tree can show that this node's tree has diverged.
     if (!prefix || !verifyConsistency(own.size, body.size, prefix.path, prefix.root, edge))
       return refuse(`it does not say how it continues this node’s tree of ${own.size} leaves`);
     if (!equalBytes(prefix.root, own.root)) {

@@ -1,6 +1,6 @@
 /**
- * What nodes say to each other when one of them pulls what it lacks: a small snapshot in parts, then tiles, bundles and
- * bodies. Requests and answers on the bulk lane; each may be lost or repeated, and an answer repeats what it answers.
+ * The messages with which a node pulls what it lacks: a small snapshot in parts, then tiles, bundles and bodies. They use the bulk lane.
+ * Each may be lost or repeated, so an answer repeats the parameters of its request.
  */
 
 import { logIndex, term as asTerm, type Entry } from '../../raft/types.js';
@@ -17,25 +17,25 @@ import type { DocumentPiece } from '../environment.js';
 import { MAX_LEAF_BYTES, TILE_WIDTH } from '../../audit/tiles.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 
-/** Why a snapshot may be believed: the record of its state's digest stands in a published log that continues its tree. */
+/** The proof of a snapshot: the record of its state's digest is in a published log that continues its tree. */
 export interface SnapshotProof {
   /** The record and its position. */
   readonly leaf: Uint8Array;
   readonly leafIndex: number;
   readonly publication: PublicationProof;
   /**
-   * The tree of as many leaves as the asker has, and that the snapshot's continues it. With its root, so that a wrong proof can
-   * be told from another history. Left out where there is nothing to continue.
+   * Proves that the snapshot's tree continues the tree of the requester's size. The root is included to distinguish a wrong proof from a
+   * different history. Absent if there is nothing to continue.
    */
   readonly prefix?: { readonly root: Uint8Array; readonly path: readonly Uint8Array[] };
 }
 
-/** What nodes say of documents (./documents.ts). */
+/** The messages about documents (./documents.ts). */
 export type DocumentMessage =
   | { readonly kind: 'askDocument'; readonly hash: Uint8Array; readonly at: number }
-  /** Null: it is not here. */
+  /** `piece` is null if the sender does not have the document. */
   | { readonly kind: 'document'; readonly hash: Uint8Array; readonly piece: DocumentPiece | null }
-  /** The sender has them, or knows who does: take them, and say so. */
+  /** Asks the receiver to fetch these documents and to confirm it. The sender has them, or knows who does. */
   | { readonly kind: 'wantDocuments'; readonly hashes: readonly Uint8Array[] }
   | { readonly kind: 'haveDocuments'; readonly hashes: readonly Uint8Array[] };
 
@@ -51,11 +51,11 @@ export const isAboutDocuments = (message: SnapshotMessage): message is DocumentM
 
 export type SnapshotMessage =
   | DocumentMessage
-  /** A snapshot of entry `least` or later; `have` leaves are in the asker's own tree. */
+  /** Requests a snapshot of entry `least` or later. `have` is the size of the requester's own tree. */
   | { readonly kind: 'askSnapshot'; readonly least: number; readonly have: number }
   | {
       readonly kind: 'snapshot';
-      /** SHA-256 of the parts together: names them, and lets another peer's parts continue them. */
+      /** SHA-256 of all parts together. It identifies the snapshot, so that another peer can continue the transfer. */
       readonly digest: Uint8Array;
       readonly length: number;
       /** Term of the last entry that the snapshot holds. */
@@ -66,7 +66,7 @@ export type SnapshotMessage =
   | { readonly kind: 'askPart'; readonly digest: Uint8Array; readonly at: number }
   | { readonly kind: 'part'; readonly digest: Uint8Array; readonly at: number; readonly bytes: Uint8Array }
   | { readonly kind: 'askTiles'; readonly level: number; readonly index: number; readonly count: number }
-  /** Fewer than asked for are an answer too. */
+  /** The answer may hold fewer tiles than were requested. */
   | {
       readonly kind: 'tiles';
       readonly level: number;
@@ -75,14 +75,14 @@ export type SnapshotMessage =
     }
   | { readonly kind: 'askBundles'; readonly index: number; readonly count: number }
   | { readonly kind: 'bundles'; readonly index: number; readonly bundles: readonly Uint8Array[] }
-  /** Of the first `size` records; one who has fewer cannot know whether there are more bodies. */
+  /** Requests bodies of the first `size` records. A peer with fewer records cannot know whether there are more bodies. */
   | { readonly kind: 'askBodies'; readonly after: Uint8Array; readonly size: number }
-  /** No bodies: there are no more. */
+  /** An empty list means that there are no more bodies. */
   | { readonly kind: 'bodies'; readonly after: Uint8Array; readonly bodies: readonly DetachedBody[] }
   /** Committed entries from here on, for a node that repairs its log. */
   | { readonly kind: 'askEntries'; readonly from: number }
   | { readonly kind: 'entries'; readonly from: number; readonly entries: readonly Entry[] }
-  /** They are trimmed: a snapshot must come first. */
+  /** The requested entries are trimmed: a snapshot must be installed first. */
   | { readonly kind: 'trimmed'; readonly from: number; readonly firstIndex: number }
   | { readonly kind: 'none'; readonly to: SnapshotMessage['kind'] };
 
@@ -93,7 +93,7 @@ export const MAX_BUNDLES = 16;
 export const PART_BYTES = 256 * 1024;
 export const MAX_NAMED = 1_024;
 
-/** The deepest are the orders about people within a step of the members, within a proof. */
+/** The deepest nesting is that of an order about people, within a membership step, within a proof. */
 const LIMITS: CborLimits = { maxBytes: 64 * 1024 * 1024, maxDepth: 7 };
 const kinds = [
   'askSnapshot',

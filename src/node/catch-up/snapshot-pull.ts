@@ -1,6 +1,6 @@
 /**
- * Pulls the small snapshot when logs no longer hold what this node lacks: in parts, from any peer, going on with
- * another one where the first stops. The caller installs it, once, when the proof holds; until then nothing changes.
+ * Pulls the small snapshot when the logs no longer hold what this node lacks. It comes in parts, and another peer can continue where the
+ * first one stopped. Nothing changes until the proof is verified; then the caller installs it, once.
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
@@ -22,7 +22,7 @@ type Offer = Extract<SnapshotMessage, { kind: 'snapshot' }>;
 export interface ProvenSnapshot {
   readonly image: LedgerImage;
   readonly term: number;
-  /** As it is handed on. */
+  /** The snapshot in the form in which it is served to peers. */
   readonly kept: RecordedState;
   readonly checkpoint: { readonly size: number; readonly note: Uint8Array };
 }
@@ -31,11 +31,11 @@ export interface SnapshotPullDeps extends BulkPeers {
   readonly own: () => TreeHead;
   /** The last entry that this node has applied. */
   readonly appliedIndex: () => number;
-  /** Whose lines publish a checkpoint after these changes of the members; of the first ones if they do not hold. */
+  /** The checkpoint policy after these membership changes, or that of the genesis if they do not verify. */
   readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
   readonly verifier: SignatureVerifier;
   readonly install: (snapshot: ProvenSnapshot) => void;
-  /** A quorum has signed another tree than this node's. */
+  /** Called if a quorum has signed a different tree from this node's. */
   readonly diverged: (detail: string) => void;
 }
 
@@ -44,9 +44,9 @@ export class SnapshotPull {
   readonly #request: BulkRequest;
   #least: number | null = null;
   #offer: Offer | null = null;
-  /** Who gave the offer, or the last part, and when. */
+  /** The peer that sent the offer or the last part, and when. */
   #giver: { readonly peer: string; readonly at: MonoNs } | null = null;
-  /** Of what the parts belong to. */
+  /** The digest of the snapshot to which `#parts` belongs. */
   #digest: Uint8Array = new Uint8Array(0);
   #parts: Uint8Array = new Uint8Array(0);
   #got = 0;
@@ -61,7 +61,7 @@ export class SnapshotPull {
     return this.#least !== null;
   }
 
-  /** A snapshot of this entry or a later one is needed. */
+  /** Starts to pull a snapshot of entry `least` or a later one. */
   start(least: number): void {
     if (this.#over || (this.#least !== null && this.#least >= least)) return;
     this.#least = least;
@@ -110,8 +110,8 @@ export class SnapshotPull {
   }
 
   /**
-   * Perhaps only the peer that is giving this snapshot still has it; the others have newer ones.
-   * While that peer is merely late, or its connection broken, their refusals do not end the transfer.
+   * Perhaps only the current source still has this snapshot, and the other peers have newer ones. While the source is merely late or
+   * disconnected, their refusals do not end the transfer.
    */
   #waitsForAnother(peer: string): boolean {
     const giver = this.#giver;
@@ -130,7 +130,7 @@ export class SnapshotPull {
       this.#request.useless();
       return;
     }
-    // The same one again, from another peer or after a refusal in between: what is here already stays.
+    // If the same snapshot is offered again, by another peer or after a refusal, the parts received so far are kept.
     if (this.#parts.length !== offer.length || !equalBytes(this.#digest, offer.digest)) {
       this.#parts = new Uint8Array(offer.length);
       this.#got = 0;
@@ -163,7 +163,7 @@ export class SnapshotPull {
     return Math.max(this.#least ?? 0, this.#deps.appliedIndex() + 1);
   }
 
-  /** As its peer says: what is installed is proven. */
+  /** The peer's unverified claim. The snapshot is verified before it is installed. */
   #lastEntryOf({ proof }: Offer): number {
     return (readStateDigestRecord(proof.leaf)?.index ?? 0) - 1;
   }

@@ -1,7 +1,6 @@
 /**
- * What a node has for others that were left behind: the last small snapshots, which apply hands over
- * whenever it has recorded the digest of a state, and the tiles, bundles and bodies of its ledger. It
- * answers each message with one message, and remembers of a peer only which snapshot it is pulling.
+ * Serves lagging peers: the last small snapshots, which apply hands over whenever it records the digest of a state, and the tiles, bundles
+ * and bodies of the ledger. Each request gets one answer. The only state per peer is the snapshot that it is pulling.
  */
 
 import type { Ledger } from '../../audit/ledger.js';
@@ -26,9 +25,9 @@ import type { MembershipStep } from '../../verify/members/membership-chain.js';
 import type { PublicationProof, RecordedState } from '../../audit/kept-snapshot.js';
 import { encodeSnapshot } from '../../audit/snapshot.js';
 
-/** The newest ones wait for their checkpoint, or may have been offered elsewhere. */
+/** This many of the newest snapshots are kept: they wait for their checkpoint, or another node may have offered them. */
 const NEWEST = 3;
-/** A digest is proposed for those who ask at most this often. */
+/** Requests from peers cause a digest to be proposed at most this often. */
 const DIGEST_INTERVAL = 2n * NS_PER_S;
 
 interface Kept extends RecordedState {
@@ -44,7 +43,7 @@ export interface SnapshotServerDeps {
   readonly ledger: Ledger;
   readonly store: Pick<LedgerStore, 'readTile' | 'readBundle' | 'readBodies' | 'readCheckpoint'>;
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
-  /** How the members changed until a checkpoint of this size. */
+  /** The membership changes up to a checkpoint of this size. */
   readonly members: (size: number) => readonly MembershipStep[];
   /**
    * This node's log: where it begins, and what is applied (nothing, while the node itself
@@ -53,10 +52,10 @@ export interface SnapshotServerDeps {
    */
   readonly log: () => { readonly firstIndex: number; readonly appliedIndex: number };
   readonly readLog: RaftLogStore['read'];
-  /** Nothing is missing in this node's own ledger. */
+  /** Whether this node's own ledger is complete. */
   readonly complete: () => boolean;
   readonly send: (to: string, message: Uint8Array) => void;
-  /** Somebody needs a snapshot, and none is proven: let the log record a digest. */
+  /** Called when a peer needs a snapshot and none is proven, so that a digest is recorded. */
   readonly wanted: () => void;
   readonly mono: () => MonoNs;
 }
@@ -64,7 +63,7 @@ export interface SnapshotServerDeps {
 export class SnapshotServer {
   readonly #deps: SnapshotServerDeps;
   #kept: readonly Kept[] = [];
-  /** What each peer was last given a part of. */
+  /** By peer: the snapshot of which it was last sent a part. */
   readonly #pulled = new Map<string, Pulled>();
   #wantedAt: bigint | null = null;
 
@@ -129,7 +128,7 @@ export class SnapshotServer {
     }
     this.#publication(kept, (publication) => {
       this.#prefix(have, kept.size, (prefix) => {
-        // Tiles may be missing here while this ledger is filled itself.
+        // Tiles may be missing while this node's own ledger is still being filled.
         if (publication === null || prefix === null) {
           answer(null);
           return;
@@ -148,7 +147,7 @@ export class SnapshotServer {
       return;
     }
     const { ledger, members, store } = this.#deps;
-    // The first checkpoint that proves it: after a power cut the newest one may cover leaves that are only in the log.
+    // Use the first checkpoint that proves it: after a power cut the newest one may cover leaves that are only in the log.
     store.readCheckpoint(kept.leafIndex + 1, (_error, note) => {
       const size = readCheckpoint(note ?? new Uint8Array(0))?.checkpoint.size;
       if (note === null || note === undefined || size === undefined) {
@@ -165,7 +164,7 @@ export class SnapshotServer {
     });
   }
 
-  /** An empty tree is continued by any, and a larger one by none: the asker decides. */
+  /** No proof is given for an empty tree, or for one larger than the snapshot's: the requester decides. */
   #prefix(have: number, size: number, done: (proof: Pick<SnapshotProof, 'prefix'> | null) => void): void {
     if (have === 0 || have > size) {
       done({});
@@ -179,7 +178,7 @@ export class SnapshotServer {
     });
   }
 
-  /** The newest one that is not yet covered is worth a short wait before another is recorded. */
+  /** Asks for a new digest, unless a suitable snapshot only waits for its checkpoint, or one was asked for recently. */
   #want(least: number): void {
     const now = this.#deps.mono();
     const waiting = this.#kept.some(({ index }) => index >= least);
@@ -191,7 +190,7 @@ export class SnapshotServer {
 
   #part(to: string, digest: Uint8Array, at: number): SnapshotMessage | null {
     for (const kept of this.#kept) {
-      // Also one that only another node has offered: its parts go on here when that node is gone.
+      // This includes snapshots that only another node has offered, so that the transfer can continue when that node is gone.
       const encoded = encodedOf(kept);
       if (!equalBytes(encoded.digest, digest)) continue;
       this.#pulled.set(to, { kept, at: this.#deps.mono() });
@@ -203,7 +202,7 @@ export class SnapshotServer {
 
   #tiles(level: number, index: number, most: number, answer: (reply: SnapshotMessage | null) => void): void {
     const tiles: Uint8Array[] = [];
-    // The store has no key for a place far beyond the tree, and throws.
+    // The store throws for a position far beyond the tree, for which it has no key.
     let count = Math.min(most, fullTiles(this.#deps.ledger.size, level) - index);
     const read = (): void => {
       this.#deps.store.readTile(level, index + tiles.length, (error, hashes) => {

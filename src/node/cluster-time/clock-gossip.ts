@@ -1,19 +1,19 @@
 /**
- * Tells the peers what this node's clock says, and hears what theirs say: what a leader's jump of cluster time is checked
- * against (./cluster-time.ts).
+ * Clock gossip: sends this node's clock reading to its peers and receives theirs. A leader's jump of cluster time is checked against these
+ * readings (./cluster-time.ts).
  */
 
 import { durNs, NS_PER_MS, type ClockReading } from '../../time/types.js';
 import type { Environment } from '../environment.js';
 import { type ClusterTime, decodeClockWord, encodeClockWord } from './cluster-time.js';
 
-/** A clock word is repeated this often: peers keep it for five seconds. A change of state is told at once. */
+/** The reading is sent this often; peers keep it for five seconds. A change of state is sent at once. */
 const INTERVAL = durNs(500n * NS_PER_MS);
 
 export class ClockWords {
   readonly #env: Pick<Environment, 'mono' | 'transport'>;
   readonly #clusterTime: ClusterTime;
-  /** The last word that was sent. */
+  /** The state and time of the last reading that was sent. */
   #said: Pick<ClockReading, 'state' | 'mono'> | null = null;
 
   constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime) {

@@ -1,24 +1,24 @@
 /**
- * The leader stamps the time of every entry. One whose clock is not trusted stamps none, and the cluster's time stands still:
- * after a while it hands leadership over to a node whose clock serves. Where none does it goes on leading, so that an
- * operator's release can still be committed.
+ * Moves leadership away from a node whose clock is not trusted. Such a leader stamps no time on entries, so cluster time stands still;
+ * after a while it hands over to a node whose clock serves time. If there is none it goes on leading, so that an operator's release can
+ * still be committed.
  */
 
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 import { isServing } from '../../clock/core/peer-relation.js';
 
-/** Most disruptions are over by then; also the pause between two attempts. */
+/** Most disruptions are over within this time. It is also the pause between two attempts. */
 const PATIENCE = 10n * NS_PER_S;
 
 export class ClockHandover {
-  /** Since when this node leads without a time, or tried last to change that. */
+  /** When this node began to lead without a trusted clock, or last tried to hand over. */
   #since: MonoNs | null = null;
   #attempts = 0;
 
   /**
    * Called at every tick.
-   * @param candidates full members whose clocks serve; asked for only when one is wanted
-   * @returns the one that should lead; each time another, as one may not be able to
+   * @param candidates full members whose clocks serve time; called only when a successor is needed
+   * @returns the node that should lead, or null. Each attempt picks the next candidate, because one may be unable to lead.
    */
   successor(
     leads: boolean,

@@ -1,10 +1,9 @@
 /**
- * Turns what the clock does into records: every change of its state, as this node's testimony, with
- * the reason that the clock gave. Stopping to measure and to issue does not wait for the record;
- * sessions and issuance read the clock themselves.
+ * Records every change of the clock's state as a node command, with the reason that the clock gave. Measuring and issuing stop without
+ * waiting for the record, because sessions and issuance read the clock themselves.
  *
- * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A
- * change that readings keep showing without an event is recorded as it was seen, without a reason.
+ * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A change that readings keep showing
+ * without an event is recorded as it was seen, without a reason.
  */
 
 import { isServing } from '../../clock/core/peer-relation.js';
@@ -13,7 +12,7 @@ import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '../.
 import type { Notifier } from '../environment.js';
 import type { Testimony } from '../proposing/node-commands.js';
 
-/** A change of state. `reason` is null, and `detail` empty, if the clock did not tell of it. */
+/** A change of the clock's state. `reason` is null, and `detail` empty, if the clock sent no event for it. */
 export interface ClockChange {
   readonly from: ClockState;
   readonly to: ClockState;
@@ -29,21 +28,21 @@ const EVENT_DUE_NS = 500n * NS_PER_MS;
 const isAlarming = (state: ClockState): boolean =>
   state === 'disrupted' || state === 'outOfTolerance' || state === 'quarantined';
 
-/** Outlives the parts of a node: a state that is made anew is no change of the clock. */
+/** Outlives the node's components, because recreating them does not change the clock. */
 export class ClockWatch {
   readonly #notifier: Notifier;
-  /** As the last record says. */
+  /** The state according to the last record. */
   #state: ClockState = 'unsynchronised';
-  /** Since when readings say something else. */
+  /** Since when readings have differed from `#state`; null if they agree. */
   #differsSince: MonoNs | null = null;
-  /** The last that the operator was told is that nothing is measured here. */
+  /** Whether the operator was last told that this node has stopped measuring. */
   #alarmed = false;
 
   constructor(notifier: Notifier) {
     this.#notifier = notifier;
   }
 
-  /** The clock tells of a change. @param reading as of now, the clock may have gone on since */
+  /** Handles a change that the clock reported. @param reading the current reading, which may be newer than the change */
   changed(change: ClockChange, reading: ClockReading, testimony: Testimony): void {
     const { from, to, reason, detail } = change;
     this.#state = to;

@@ -1,10 +1,9 @@
 /**
- * Cluster time: the leader's stamp on every entry. It never goes back, advances only while the leader's clock is
- * synchronised or in holdover, and never jumps on one node's word: an advance that the leader's own oscillator does
- * not account for needs a second node whose clock says the same. A cluster with one voter, such as one that went on alone
- * after the others were lost, has nobody to ask.
+ * Cluster time: the leader's stamp on every entry. It never goes back, and advances only while the leader's clock is synchronised or in
+ * holdover. One node cannot make it jump: an advance that the leader's own oscillator does not account for needs a second node whose clock
+ * agrees. The exception is a cluster with one voter, such as the survivor of a recovery.
  *
- * The stamp is the *earliest* instant that the clock admits: what is due at a stamp has surely been reached.
+ * The stamp is the *earliest* instant that the clock admits, so a deadline at that stamp has certainly been reached.
  */
 
 import { scaleUp } from '../../clock/core/bound.js';
@@ -23,12 +22,12 @@ import { isMap } from '../../base/cbor-reader.js';
 
 /** Advance beyond the oscillator's own count that one node may make alone: covers slewing and a widening bound. */
 const JUMP_ALLOWANCE = NS_PER_S;
-/** No oscillator counts more wrongly than this. */
+/** The largest rate error that an oscillator can have. */
 const MAX_RATE_PPB = BigInt(tuning.maxRatePpb);
-/** A peer's word about the time is forgotten after this long: its clock may have stopped meanwhile. */
+/** A peer's reading expires after this long: its clock may have stopped meanwhile. */
 const PEER_WORD_LIFE = 5n * NS_PER_S;
 
-/** A node's word about the time, sent to its peers a few times a second. */
+/** A node's clock reading, sent to its peers a few times a second. */
 export interface ClockWord {
   readonly earliest: TaiNs;
   readonly latest: TaiNs;
@@ -39,7 +38,7 @@ export function encodeClockWord(word: ClockWord): Uint8Array {
   return encode({ v: 1, earliest: word.earliest, latest: word.latest, certain: isServing(word.state) });
 }
 
-/** Null for anything that is not a clock word. */
+/** Returns null for a malformed message. */
 export function decodeClockWord(
   bytes: Uint8Array,
 ): { earliest: TaiNs; latest: TaiNs; certain: boolean } | null {
@@ -90,7 +89,7 @@ export class ClusterTime {
     else this.#peers.delete(peer);
   }
 
-  /** Nodes that said lately that their clocks serve. */
+  /** The peers that recently reported that their clocks serve time. */
   serving(mono: MonoNs): readonly string[] {
     return [...this.#peers].flatMap(([peer, { heard }]) => (mono - heard > PEER_WORD_LIFE ? [] : [peer]));
   }
@@ -101,7 +100,7 @@ export class ClusterTime {
     if (this.#anchor === null || stamp > this.#anchor.stamp) this.#anchor = { stamp, mono };
   }
 
-  /** The stamp for an entry appended now, or null if this node may not say. */
+  /** The stamp for an entry appended now, or null if this node may not advance cluster time. */
   stamp(previous: bigint): bigint | null {
     const reading = this.#reading();
     if (!isServing(reading.state)) return null;

@@ -1,19 +1,18 @@
 /**
- * Dates an event whose record cannot be committed yet. A clock that has just been disrupted
- * knows no time, or already another one. So the event is dated by what the clock knew last in
- * the epoch before, carried forward on the oscillator with a rate error that no oscillator
- * has. Like the fault itself, this is the node's testimony, and not a guaranteed bound.
+ * Dates an event whose record cannot be committed yet. A clock that has just been disrupted has no time, or already a different one. So the
+ * event is dated by the last reading of the previous epoch, carried forward on the oscillator with a rate error larger than that of any
+ * oscillator. Like the fault itself, this is the node's own claim, and not a guaranteed bound.
  */
 
 import type { Happened } from '../../authority/commands/commands.js';
 import { taiNs, type ClockReading, type TaiNs } from '../../time/types.js';
 
-/** The widest bound that a record may state: no instant of this service is outside, so truth stays inside. */
+/** The widest bound that a record may state. Every instant of the service's life is inside it, so clamping keeps a bound true. */
 const WIDEST = 1n << 62n;
 /** One part in this many: 1000 ppm. */
 const RATE_ERROR = 1000n;
 
-/** An instant that a record may state. */
+/** Clamps an instant to the range that a record may state. */
 export function recordable(instant: TaiNs): TaiNs {
   if (instant > WIDEST) return taiNs(WIDEST);
   return instant < -WIDEST ? taiNs(-WIDEST) : instant;
@@ -24,12 +23,12 @@ const knows = ({ earliest, latest }: ClockReading): boolean => earliest > -WIDES
 export class LastKnown {
   #known: Pick<ClockReading, 'mono' | 'epoch' | 'earliest' | 'latest'> | null = null;
 
-  /** Told of every reading after what it changed is on record. */
+  /** Called with every reading, after any change of state that it shows has been recorded. */
   look(reading: ClockReading): void {
     if (knows(reading)) this.#known = reading;
   }
 
-  /** The range in which it is now; ±2^62 while nothing was ever known. */
+  /** The interval that contains the current time; ±2^62 if the clock has never known the time. */
   at(reading: ClockReading): Happened {
     const known = this.#known;
     if (known === null || (known.epoch === reading.epoch && knows(reading)))

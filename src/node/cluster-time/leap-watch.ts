@@ -1,6 +1,6 @@
 /**
- * Compares the leap-second table that this node's clock uses with the approved one: with another it neither measures nor
- * issues. The difference is told once, and so is its end.
+ * Compares the leap-second table of this node's clock with the approved one. While they differ, the node neither measures nor issues. The
+ * beginning and the end of a difference are each logged once.
  */
 
 import type { Authority } from '../../authority/api.js';

@@ -9,7 +9,7 @@ export class CaughtUp {
   readonly #raft: Pick<Raft, 'readIndex'>;
   #state: 'no' | 'asked' | 'yes' = 'no';
 
-  /** @param raft of one life of the node's parts */
+  /** @param raft the Raft instance of the current components */
   constructor(raft: Pick<Raft, 'readIndex'>) {
     this.#raft = raft;
   }
@@ -18,7 +18,7 @@ export class CaughtUp {
     return this.#state === 'yes';
   }
 
-  /** A linearizable read is ready when everything is applied that was committed when it began. One that fails is asked again. */
+  /** Starts a linearizable read, which is ready once all earlier commits are applied. The next call retries a failed one. */
   look(): void {
     if (this.#state !== 'no') return;
     this.#state = 'asked';

@@ -1,12 +1,9 @@
-/**
- * The reasons why this node does less than it should: each is told to
- * the operator once, and shown in `taactl status` until it is gone.
- */
+/** The current impairments of this node. Each is logged once, and shown in `taactl status` until it is cleared. */
 
 import type { Refusal } from '../../wire/messages.js';
 import type { Notifier } from '../environment.js';
 
-/** A snapshot is being installed: a moment during which nothing can be asked of this node. */
+/** The refusal during the short time in which a snapshot is being installed. */
 export const INSTALLING: Refusal = {
   reason: 'SHUTTING_DOWN',
   detail: 'the node installs a snapshot to catch up; connect to another',
@@ -29,16 +26,16 @@ export const SHUTTING_DOWN: Refusal = {
 
 export class Condition {
   readonly #notifier: Notifier;
-  /** Why nothing can be asked of this node; null when something can. */
+  /** Why this node refuses all requests; null if it accepts them. */
   unable: Refusal | null = null;
-  /** By reason of the closed list, what was found and what to do. */
+  /** By reason code: what was found and what to do. */
   readonly #impairments = new Map<string, string>();
 
   constructor(notifier: Notifier) {
     this.#notifier = notifier;
   }
 
-  /** @returns whether it is news */
+  /** Raises an impairment. @returns whether it is new */
   note(reason: string, detail: string): boolean {
     if (this.#impairments.has(reason)) return false;
     this.#impairments.set(reason, detail);
@@ -46,7 +43,7 @@ export class Condition {
     return true;
   }
 
-  /** Like `note`; while the reason lasts, its cause may change, which is shown and not told again. */
+  /** Like `note`, but also updates the detail of an existing impairment, without logging it again. */
   noteCause(reason: string, detail: string): void {
     if (!this.note(reason, detail)) this.#impairments.set(reason, detail);
   }
@@ -63,7 +60,7 @@ export class Condition {
     return [...this.#impairments.keys()];
   }
 
-  /** A sentence an impairment. */
+  /** One sentence per impairment. */
   details(): readonly string[] {
     return [...this.#impairments].sort().map(([reason, detail]) => `${reason}: ${detail}`);
   }

@@ -1,4 +1,4 @@
-/** Why a node does not do all of its work, as its parts and its clock say at this moment. */
+/** Derives the reasons why a node does not do all of its work from the current state of its components and its clock. */
 
 import type { Authority } from '../../authority/api.js';
 import type { ClockReading } from '../../time/types.js';
@@ -10,9 +10,7 @@ import { aloneRefusal } from '../recovery/survivor.js';
 import type { Foundation } from '../components.js';
 import type { ServiceScope } from '../../authority/subscribers/interruption-state.js';
 
-/**
- * Reasons of the closed list; none when it does. `/readyz`, the health service, `taactl status` and the metrics all say this.
- */
+/** The reason codes; empty for a healthy node. `/readyz`, the health service, `taactl status` and the metrics all show them. */
 export function impairmentsOf(node: Foundation): readonly string[] {
   const { env, condition, parts } = node;
   if (condition.unable !== null) return [condition.unable.reason];
@@ -20,7 +18,7 @@ export function impairmentsOf(node: Foundation): readonly string[] {
   const reasons = new Set([...condition.reasons(), ...members.unready()]);
   if (raft.status().leader === null) reasons.add('NO_QUORUM');
   else if (!caughtUp.isSo || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
-  // Witness and standby are whole without a clock.
+  // A witness or a standby needs no clock to be healthy.
   const refusal = measures(node) ? measuringRefusal(node, env.clockReading()) : null;
   for (const found of [refusal, aloneRefusal(parts().authority)])
     if (found !== null) reasons.add(found.reason);
@@ -33,7 +31,7 @@ export function impairmentDetailsOf({ condition, parts }: Foundation): readonly 
   return [...condition.details(), ...(alone === null ? [] : [`${alone.reason}: ${alone.detail}`])];
 }
 
-/** Whether it is a member that audits clients and certifies. */
+/** Whether this node is a full member, which audits clients and issues certificates. */
 export const measures = ({ options, parts }: Foundation): boolean =>
   memberOf(parts().authority.membership().current, options.node)?.kind === 'full';
 
@@ -80,7 +78,7 @@ function keyRefusal({ env, parts }: Foundation, issuingKey: Uint8Array): Refusal
 
 const isAt = ({ of, name }: ServiceScope, site: string): boolean => of === 'site' && name === site;
 
-/** Of any device: what is measured now may permit issuing for that long. */
+/** The longest lease of any device: a measurement made now may permit issuing for that long. */
 const longestLease = (authority: Authority): bigint =>
   authority.devices().reduce((longest: bigint, device) => {
     const { lease } = authority.policyFor(device);

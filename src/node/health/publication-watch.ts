@@ -1,12 +1,12 @@
 /**
- * Certificates rest on published checkpoints. While too few members sign, everything else goes on: the log grows, clocks serve, and
- * only audits never end.
+ * Detects that checkpoints are no longer published. While too few members sign, the log grows and clocks serve time as usual; the only
+ * symptom is that audits never end, because certificates need a published checkpoint.
  */
 
 import type { MonoNs } from '../../time/types.js';
 import { NS_PER_S } from '../../time/types.js';
 
-/** A change of members, or a node that restarts, takes seconds. */
+/** Well above the few seconds that a membership change or a restart takes. */
 export const PATIENCE = 30n * NS_PER_S;
 
 export class PublicationWatch {
@@ -28,7 +28,7 @@ export class PublicationWatch {
 /** A voter, as this node sees it. */
 export interface Cosigner {
   readonly name: string;
-  /** It has signed a larger tree than the published one. */
+  /** Whether it has signed a larger tree than the published one. */
   readonly signed: boolean;
   /** Whether its clock serves time; null for a witness, which has none. */
   readonly serves: boolean | null;
@@ -40,8 +40,8 @@ function named(voters: readonly Cosigner[]): string {
 }
 
 /**
- * Why nothing is published, and what to do. A checkpoint needs the lines of a majority, and the time of two nodes in them: with
- * clocks that do not know the time yet, as after the first start or a power cut, all nodes sign and nothing is published.
+ * Explains why nothing is published, and what to do. A checkpoint needs cosignatures from a majority, two of them time-stamped. So while
+ * the clocks are not synchronised, as after the first start or a power cut, all nodes sign and yet nothing is published.
  */
 export function whyUnpublished(voters: readonly Cosigner[]): string {
   const silent = voters.filter(({ signed }) => !signed);

@@ -5,14 +5,14 @@
 
 import type { Member } from '../../verify/members/membership.js';
 
-/** A node may have this many committed entries still to apply, and take over from a leader all the same. */
+/** The largest backlog of committed but unapplied entries with which a node may still take over from a leader. */
 const READY_WITHIN = 1024;
 
 export interface Condition {
-  /** What the node is in force as; undefined while it waits to become a member. */
+  /** The node's kind in the membership in force; undefined while it waits to become a member. */
   readonly kind: Member['kind'] | undefined;
   readonly ledgerComplete: boolean;
-  /** Its tree is not the one that others signed. */
+  /** Whether its tree differs from the one that others signed. */
   readonly diverged: boolean;
   /** Size of the newest published checkpoint that its own tree was found to agree with; 0 if there is none. */
   readonly publishedSize: number;
@@ -23,8 +23,8 @@ export interface Condition {
 
 export function isReady(node: Condition): boolean {
   if (!node.ledgerComplete || node.diverged || node.backlog > READY_WITHIN) return false;
-  // Complete is not verified: a newcomer whose memory flips bits would be a voter that never cosigns.
+  // A complete ledger is not yet a verified one: a new node whose memory flips bits would be a voter that never cosigns.
   if (node.kind === undefined) return node.publishedSize > 0;
-  // A leader without a time hands over (../cluster-time/clock-handover.ts): its priority must not bring leadership straight back.
+  // A leader whose clock does not serve hands over (../cluster-time/clock-handover.ts); its priority must not bring leadership back.
   return node.kind === 'witness' || node.clockServes;
 }

@@ -1,10 +1,9 @@
 /**
- * How the members changed, as nodes show it to each other when one may not know what the other does: the signed steps from
- * the genesis (src/verify/members/membership-chain.ts). The receiver judges them itself and takes nobody's word, so that one peer is
- * enough.
+ * The membership history that nodes show each other when one of them may be out of date: the signed steps from the genesis
+ * (src/verify/members/membership-chain.ts). The receiver verifies them itself, so one peer is enough.
  *
- * A step is *settled* when a published checkpoint attests it, or when it is a recovery, which the keys of a quorum have
- * allowed. The last one may not be yet: it then proves only that an administrator ordered it.
+ * A step is *settled* when a published checkpoint attests it, or when it is a recovery, which the keys of a quorum have allowed. The last
+ * step may not be settled yet: it then proves only that an administrator ordered it.
  */
 
 import { equalBytes } from '../../base/bytes.js';
@@ -22,11 +21,11 @@ import {
 } from '../../verify/members/membership-chain.js';
 import { membershipOfGenesis, policyOfMembership, type Membership } from '../../verify/members/membership.js';
 
-/** What a node shows of the changes that came into force with it; empty if there were none. */
+/** Encodes the membership changes that are in force at this node; empty if there were none. */
 export const historyOf = (steps: readonly MembershipStep[]): Uint8Array =>
   steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
 
-/** Empty for anything that is not a history. */
+/** Returns an empty list for malformed bytes. */
 export function readHistory(history: Uint8Array): readonly MembershipStep[] {
   try {
     return decodeMembershipSteps(history);
@@ -43,14 +42,11 @@ export interface LaterMembers {
   readonly membership: Membership;
   /** The last recovery that the receiver's own history lacks. */
   readonly recovery: RecoveredBoundary | null;
-  /**
-   * False: the cluster was recovered without the last changes that the receiver holds. Whatever its name is now, its log is
-   * none of this cluster's.
-   */
+  /** False if the cluster was recovered without the receiver's last changes. Its log then no longer belongs to this cluster. */
   readonly continues: boolean;
 }
 
-/** What these steps say beyond the known ones; null if that is nothing, or if they do not hold. Total, whatever the steps. */
+/** What these steps add to the known ones; null if they add nothing or do not verify. Never throws. */
 export function laterMembers(
   steps: readonly MembershipStep[],
   known: readonly MembershipStep[],
@@ -60,8 +56,7 @@ export function laterMembers(
   const parting = steps.findIndex((step, i) => !isSame(step, known[i]));
   if (parting === -1) return null;
   const continues = parting === known.length;
-  // Where two histories part, the cluster's is the one that goes on with
-  // a recovery. If neither or both do, nothing decides between them.
+  // Where two histories fork, the valid one continues with a recovery. If neither or both do, there is no way to decide.
   const isRecovery = (step: MembershipStep | undefined): boolean => step?.allowed !== undefined;
   if (!continues && (!isRecovery(steps[parting]) || isRecovery(known[parting]))) return null;
   const followed = followMembership(steps, membershipTrust(genesis), verifier);
@@ -73,7 +68,7 @@ export function laterMembers(
 const isSame = (a: MembershipStep, b: MembershipStep | undefined): boolean =>
   b !== undefined && equalBytes(a.order.statement, b.order.statement);
 
-/** Whose lines publish a checkpoint after these changes; of the first members if the changes do not hold. */
+/** The checkpoint policy after these membership changes, or that of the genesis if they do not verify. */
 export function policyAfter(
   genesis: Genesis,
   steps: readonly MembershipStep[],

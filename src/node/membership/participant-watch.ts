@@ -1,12 +1,12 @@
 /**
- * Alarms about participants that only the leader can raise: a disk has lost entries that it had
- * acknowledged (which that node then reports of itself, too), or a future voter does not catch up.
+ * Raises alarms about Raft participants, mostly on the leader: a disk has lost entries that it had acknowledged (which that node then
+ * reports too), or a future voter does not catch up.
  */
 
 import type { RaftEvent, RaftStatus } from '../../raft/driver-api.js';
 import type { Notifier } from '../environment.js';
 
-/** The operator has to act: the next leader counts the node again, until it loses something else. */
+/** The operator has to act, because the next leader counts the node again until it loses something else. */
 const suspicion = (node: string): string =>
   `${node} came back without entries of the log that it had acknowledged: its disk has lost them, and may lose more, or an older copy of its data directory was started. Check the disk, and replace the node by one with a new name (taactl node replace)`;
 
@@ -20,16 +20,16 @@ function seen({ kind, from, to }: Loss): string {
     : `its leader saw its log end before entry ${from}, which it had acknowledged; now the log reaches entry ${to}`;
 }
 
-/** A sentence for each participant that this leader does not count any more. */
+/** One sentence for each participant that this leader no longer counts. */
 export const suspicions = ({ peers }: Pick<RaftStatus, 'peers'>): readonly string[] =>
   peers.filter(({ regressed }) => regressed).map(({ id }) => suspicion(id));
 
 export class ParticipantWatch {
   readonly #node: string;
   readonly #notifier: Notifier;
-  /** Consensus says it again and again, for hours where a log is long. */
+  /** Learners already reported as behind. Raft repeats the event, for hours if the log is long. */
   readonly #toldBehind = new Set<string>();
-  /** It may say it thousands of times a second. */
+  /** Peers already reported for an impossible message. Raft may repeat the event thousands of times a second. */
   readonly #toldImpossible = new Set<string>();
 
   constructor(node: string, notifier: Notifier) {

@@ -1,6 +1,6 @@
 /**
- * From the members that are ordered, and the site where the leader should be, to the participants that consensus should
- * have. A function of these, so that whoever leads next goes on from whatever state the last leader left.
+ * Computes the Raft membership from the ordered members and the preferred site of the leader. The function is pure, so the next leader
+ * continues from whatever state the last one left.
  */
 
 import {
@@ -15,18 +15,18 @@ import { nodeId, type Incarnation } from '../../raft/types.js';
 import { isVoter, type Member, type Membership as Members } from '../../verify/members/membership.js';
 
 export type RaftStep =
-  /** Consensus has what is ordered, or is on its way there by itself. */
+  /** Raft has the ordered members, or will reach them by itself. */
   | { readonly kind: 'none' }
   | { readonly kind: 'change'; readonly target: MembershipTarget }
-  /** The node that was ordered in has not shown itself yet. */
+  /** The node that an order added has not connected yet. */
   | { readonly kind: 'await'; readonly node: string };
 
 /**
  * The next change to propose.
- * @param now what consensus has
- * @param members what is ordered
+ * @param now the current Raft membership
+ * @param members the ordered members
  * @param preferredSite where the leader should be, or null
- * @param seen the data directory that an ordered node showed on its connection, proven by its TLS key
+ * @param seen the id of the data directory that an ordered node presented on its connection, proven by its TLS key
  */
 export function nextRaftStep(
   now: Membership,
@@ -77,13 +77,13 @@ function isElsewhere({ id, incarnation }: Learner, seen: (node: string) => Uint8
 export const isThereAlready = (now: Membership, step: RaftStep): boolean =>
   step.kind === 'none' && now.outgoing === null && now.learners.every(({ kind }) => kind === 'standby');
 
-/** A witness leads only to hand over, wherever it stands. */
+/** A witness leads only to hand over, so it has no priority at any site. */
 const priorityOf = ({ site, kind }: Pick<Voter, 'site' | 'kind'>, preferredSite: string | null): number =>
   kind === 'full' && site === preferredSite ? 1 : 0;
 
 const isOrderedVoter = (member: Member | undefined): boolean => member !== undefined && isVoter(member);
 
-/** A standby that is promoted keeps its directory; whoever is not in force yet may come with a new one. */
+/** A promoted standby keeps its data directory. A member that is not in force yet may come with a new one. */
 function incarnationFor(
   now: Membership,
   node: string,

@@ -1,11 +1,9 @@
 /**
- * Brings the actual members in line with the ordered ones. The leader changes consensus until
- * it has the ordered members, and has their membership attested by a checkpoint. Every node
- * tells the network who its peers are, and notices when it is no longer a member itself.
+ * Reconciles the actual members with the ordered ones. The leader changes the Raft membership until it matches, and has the result attested
+ * by a checkpoint. Every node tells the network who its peers are, and notices when it is no longer a member itself.
  *
- * Nothing here is remembered across a crash: it is derived from the applied state, again and
- * again, until the two agree. A node that was down may learn from a peer what its own log
- * does not say yet: who joined meanwhile, or that it was removed.
+ * Nothing here is persisted: it is derived from the applied state, repeatedly, until the two agree. A node that was down may learn from a
+ * peer what its own log does not say yet: who joined meanwhile, or that it was removed.
  */
 
 import type { Authority, MembershipView } from '../../authority/api.js';
@@ -25,8 +23,8 @@ const TELL_AGAIN = 60n * NS_PER_S;
 /** A refused or lost change is tried again after this long. */
 const RETRY = NS_PER_S;
 /**
- * A node that was removed stays this long: the checkpoint that attests its removal may need its line, and the others may
- * still have to hear from it that they may stop.
+ * A removed node keeps running this long: the checkpoint that attests its removal may need its cosignature, and the others may still have
+ * to hear from it that they may stop.
  */
 const FAREWELL = 3n * NS_PER_S;
 
@@ -44,16 +42,16 @@ export interface MembersOptions {
   readonly network: PeerNetwork;
   readonly notifier: Notifier;
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
-  /** This node is a member no more, for good. */
+  /** Called when this node has been removed from the cluster for good. */
   readonly removed: (detail: string) => void;
   /** This node's data directory is empty, and the cluster knows the name with another one. */
   readonly emptied: (detail: string) => void;
 }
 
-/** What of the others it needs. */
+/** The parts of the other components that the reconciler needs. */
 export type OrderedMembers = Pick<
   Authority,
-  'membership' | 'checkpointPolicy' | 'membershipSteps' | 'isSpent'
+  'membership' | 'checkpointPolicy' | 'membershipSteps' | 'isKeyRetired'
 >;
 export type Participants = Pick<Raft, 'status' | 'membership' | 'changeMembership'>;
 export type Attesting = Pick<Testimony, 'membershipAttested'>;
@@ -71,7 +69,7 @@ export class MembersKeeper {
   #notBefore = 0n;
   /** Members that this node's own log does not name yet. Each has proven its membership. */
   readonly #strangers = new Map<string, Member>();
-  /** Those of `#withdrawn` that the network was told of last. */
+  /** The names from `#withdrawn` that the network was last given. */
   #toldWithdrawn = '';
   #removedAt: MonoNs | null = null;
   #over = false;
@@ -91,22 +89,22 @@ export class MembersKeeper {
     this.changed();
   }
 
-  /** The ordered member that has not connected yet, for whoever asks why nothing happens. */
+  /** The ordered member that has not connected yet, which explains why a change makes no progress. */
   get awaited(): string | null {
     return this.#awaited;
   }
 
-  /** Why consensus does not take the ordered members, and will not by waiting alone; null on a node that does not lead. */
+  /** Why Raft refuses the ordered members, if waiting alone will not help; null on a node that does not lead. */
   get problem(): string | null {
     return this.#problem;
   }
 
-  /** This node is a member no more: nothing that it says counts. */
+  /** Whether this node has been removed, so that its messages no longer count. */
   get isRemoved(): boolean {
     return this.#removedAt !== null;
   }
 
-  /** With whom this node talks. */
+  /** The names of the nodes that this node talks to. */
   peers(): readonly string[] {
     return this.#known().flatMap(({ id }) => (id === this.#options.node ? [] : [id]));
   }
@@ -126,7 +124,7 @@ export class MembersKeeper {
     this.#tell(false);
   }
 
-  /** The applied state says something new about the members. */
+  /** Called when the membership in the applied state has changed. */
   changed(): void {
     this.#tell(true);
     const { former } = this.#authority.membership().current;
@@ -224,7 +222,7 @@ export class MembersKeeper {
     });
   }
 
-  /** Once: it is tried again and again. */
+  /** Logs a lasting refusal only once, although the change is retried continually. */
   #tellProblem({ reason, problem }: Extract<ChangeResult, { status: 'refused' }>): void {
     const isLasting = reason === 'illegal' || reason === 'noQuorum';
     if (!isLasting || problem === this.#problem) return;
@@ -260,15 +258,15 @@ export class MembersKeeper {
     this.#options.removed(goodbye(node, null));
   }
 
-  /** There is a leader that the node's own log names: who joined meanwhile will come from it, through the log. */
+  /** Whether there is a leader that this node's log names. If so, the log will bring the members that joined meanwhile. */
   #isLed(): boolean {
     const { leader } = this.#raft.status();
     return leader !== null && knownMembers(this.#authority.membership()).some(({ id }) => id === leader);
   }
 
   /**
-   * A peer shows how the members changed. If it joined while this node was down, this node begins to listen to it, as
-   * consensus requires (thesis 4.1); but only while it hears no leader, since otherwise it has no need of strangers.
+   * Handles a peer's membership history. If the peer joined while this node was down, this node begins to listen to it, as consensus
+   * requires (thesis 4.1); but only while it hears no leader, since otherwise it does not need unknown peers.
    */
   #shown(from: string, history: Uint8Array): void {
     if (this.#over) return;
@@ -294,7 +292,7 @@ export class MembersKeeper {
     return !continues || (wasMember && memberOf(membership, node) === undefined);
   }
 
-  /** Without a farewell: after a recovery this may be one of a majority that could go on as if nothing had happened. */
+  /** Stops without the grace period: after a recovery, this node may belong to an old majority that could carry on regardless. */
   #endAtOnce(later: LaterMembers): void {
     this.#removedAt ??= this.#options.mono();
     this.#over = true;
@@ -302,8 +300,8 @@ export class MembersKeeper {
   }
 
   /**
-   * One stolen node must not stop another: two have to say so, or all that there are. A node with nothing in its log loses
-   * nothing by stopping, and may know no second one.
+   * Handles a peer's refusal. One stolen node must not stop another, so two peers (or all that there are) must report the removal. A node
+   * with an empty log loses nothing by stopping, and may know no second peer.
    */
   #refused(peer: string, reason: string): void {
     const { node, mono } = this.#options;
@@ -334,7 +332,7 @@ export class MembersKeeper {
 
 const namesOf = (members: readonly Member[]): string => members.map(({ id }) => id).join();
 
-/** In force or ordered. */
+/** The members that are in force or ordered. */
 export function knownMembers({ current, target }: MembershipView): readonly Member[] {
   const names = new Set(current.members.map(({ id }) => id));
   return [...current.members, ...target.members.filter(({ id }) => !names.has(id))];
@@ -349,7 +347,7 @@ function goodbye(node: string, later: LaterMembers | null): string {
         'directory for the auditor, and do not start it again';
 }
 
-/** The data directory with which a member must come; null while it may come with any. */
+/** The id of the data directory that a member must present; null while any is allowed. */
 function boundDirectory({ current, configuration }: MembershipView, id: string): Uint8Array | null {
   const isInForce = current.members.some((member) => member.id === id);
   return isInForce ? (configuration?.incarnations.get(id) ?? null) : null;

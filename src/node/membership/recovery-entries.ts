@@ -1,10 +1,9 @@
 /**
- * What a recovery writes behind a log that lost its majority: two entries of one new term, as if the survivor had been
- * elected in it. The first is the record of the recovery, which every later member judges again when it applies it; the
- * second is the configuration with the survivor as the only voter, in effect as soon as it stands in the log.
+ * The entries that a recovery appends to a log that lost its majority: two entries of one new term, as if the survivor had been elected in
+ * it. The first is the record of the recovery, which every later member verifies again when it applies it. The second is the configuration
+ * with the survivor as the only voter, in effect as soon as it is in the log.
  *
- * Everything in the log before them becomes committed with them, whether a majority had it or not: nobody is left to say
- * otherwise. What only the lost nodes had is lost.
+ * All earlier entries become committed with them, whether a majority had them or not. Entries that only the lost nodes had are lost.
  */
 
 import type { Authority } from '../../authority/api.js';
@@ -18,10 +17,10 @@ import type { Genesis } from '../../verify/genesis.js';
 import { followMembership, membershipTrust } from '../../verify/members/membership-chain.js';
 import { bornMembership } from './initial.js';
 
-/** Where the survivor's log ends, with the state that everything in it makes. */
+/** The end of the survivor's log, and the state after applying all of it. */
 export interface LogAtRest {
   readonly authority: Authority;
-  /** Leaves that the log makes. */
+  /** The number of leaves after applying the whole log. */
   readonly size: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -29,11 +28,11 @@ export interface LogAtRest {
   readonly hardState: HardState;
 }
 
-/** What the host contributes. */
+/** The inputs that the host provides. */
 export interface RecoveryRun {
   /** 16 random bytes that name the command. */
   readonly nonce: Uint8Array;
-  /** By the clock of the host. */
+  /** The time according to the host's clock. */
   readonly now: TaiNs;
   readonly verifier: SignatureVerifier;
 }
@@ -94,7 +93,7 @@ export function recoveryEntries(
       detail: `the members would be ${members.join(', ')}`,
     };
   }
-  // A cluster that went on after a change nobody can follow would publish what nobody can verify.
+  // If verifiers cannot follow this membership change, nothing that the cluster publishes afterwards could be verified.
   const followed = followMembership(authority.membershipSteps(size), membershipTrust(genesis), verifier);
   if (!followed.ok) return { ok: false, reason: 'RECOVERY_NOT_ALLOWED', detail: followed.detail };
   const hardState: HardState = { term: newTerm, vote: nodeId(self.node), commit: rest.hardState.commit };
@@ -103,7 +102,7 @@ export function recoveryEntries(
 
 const siteOf = ({ authority }: LogAtRest, node: string): string => authority.member(node)?.site ?? '';
 
-/** The survivor votes alone; whoever took part before cannot come back, in whatever directory it was known. */
+/** The membership with the survivor as the only voter. All other participants are retired, so they cannot come back. */
 function aloneAfter(
   before: Membership,
   { node, incarnation }: { readonly node: string; readonly incarnation: Incarnation },

@@ -1,24 +1,27 @@
 /**
- * A linearizable read for a caller who waits. Consensus refuses a read whenever there is no leader at that moment, as in every ordinary
- * failover; asked again, it is answered by the next leader. Commands wait in the same way (./proposals.ts).
+ * A linearizable read with retries. Raft refuses a read while there is no leader, as in every ordinary failover; the retry is answered by
+ * the next leader. Commands are retried in the same way (./proposals.ts).
  */
 
 import type { Raft, ReadResult } from '../../raft/driver-api.js';
 import { durNs, NS_PER_MS, type DurNs, type MonoNs, type Timers } from '../../time/types.js';
 import { RETRY_MAX } from './proposals.js';
 
-/** A little less than callers usually wait (5 s), so that they hear the reason. */
+/** A little less than callers usually wait (5 s), so that they receive the reason. */
 export const READ_PATIENCE = durNs(4_500n * NS_PER_MS);
 const RETRY_MIN = durNs(20n * NS_PER_MS);
 
 export interface ReadingNode {
-  /** Of the present life of the node's parts; null once the node stops. */
+  /** The Raft instance of the current components; null once the node stops. */
   readonly raft: () => Pick<Raft, 'readIndex'> | null;
   readonly timers: Timers;
   readonly mono: () => MonoNs;
 }
 
-/** @param done runs once: with `ready` when this node has applied all that was committed when it was asked, or with why not, at the latest after `patience` */
+/**
+ * @param done runs once, after `timeout` at the latest: with `ready` when this node has applied everything that was committed when the read
+ * began, or with the reason for the failure
+ */
 export function readWhenCurrent(
   { raft, timers, mono }: ReadingNode,
   patience: DurNs,

@@ -1,7 +1,7 @@
 /**
- * What this node proposes in its own name, and how long it keeps trying. Records of what happened are retried for a good
- * while, because the fact does not go away; answers that somebody waits for are given up sooner. What restricts and what
- * went wrong waits in the spool if nobody can commit it.
+ * The commands that this node proposes in its own name, and how long each is retried. Records of events are retried for long, because the
+ * fact does not go away; commands that a caller waits for time out sooner. Restrictions and faults wait in the spool while they cannot be
+ * committed.
  */
 
 import type {
@@ -29,14 +29,14 @@ import type { OwnMeasurements } from '../sessions/own-measurements.js';
 import type { Said, SealedProposals } from './sealed-proposals.js';
 import type { Spool } from './spool.js';
 
-/** Somebody waits for the answer. */
+/** The timeout of a command that a caller waits for. */
 const PATIENCE: DurNs = durNs(5n * NS_PER_S);
-/** Nobody waits, and the record must not be lost to a change of leader. */
+/** The timeout of a record that nobody waits for, and that must survive a change of leader. */
 const PERSISTENCE: DurNs = durNs(60n * NS_PER_S);
 
 function witnessOf(reading: ClockReading): ClockWitness {
   const { best, epoch, samples, rhoPpb, taiMinusUtc, leap, unmonitored, peers } = reading;
-  // A clock that has just lost its footing knows nothing: its bound is as wide as a number can be, a record's is not.
+  // A clock that has just been disrupted has the widest possible bound, which a record cannot hold.
   const earliest = recordable(reading.earliest);
   const latest = recordable(reading.latest);
   return { earliest, best, latest, epoch, samples, rhoPpb, taiMinusUtc, leap, unmonitored, peers };
@@ -48,13 +48,13 @@ export type LeapCheck = Pick<LeapEvent, 'phase' | 'midnight' | 'change' | 'votes
 /** TAA − source, measured by one accepted sample. */
 export type Comparison = Omit<ComparisonEvent, 'kind' | 'taiMinusUtc' | keyof EventTime>;
 
-/** Codes of anomalies that state machine version 6 brought. Before it they are told to the operator only. */
+/** Anomaly codes that state machine version 6 introduced. Under earlier versions they are only logged for the operator. */
 const codesSince6: readonly string[] = ['sourceRefused', 'sourceUsable', 'hostClockWrong', 'hostLeapSmeared'];
 
 type Done = (result: CommandResult) => void;
 const nobody: Done = () => undefined;
 
-/** Into the log: as it stands, or signed by this node. */
+/** The two routes into the log: as it is, or signed by this node. */
 interface Ways {
   readonly proposals: Pick<Proposals, 'submit'>;
   readonly sealed: Pick<SealedProposals, 'submit' | 'submitWithOthers'>;
@@ -69,7 +69,7 @@ export class Testimony {
   readonly #version: () => number;
   readonly #measured: OwnMeasurements;
 
-  /** @param version of the state machine in force: what came later must not be said yet */
+  /** @param version the state machine version in force: commands of later versions must not be proposed yet */
   constructor(
     node: string,
     run: Uint8Array,
@@ -91,7 +91,7 @@ export class Testimony {
   measure(facts: MeasurementFacts, done: Done): void {
     this.#measured.add(facts);
     this.#propose({ kind: 'measure', facts }, PATIENCE, (result) => {
-      // There will be no audit of it, and a client can have ten in a second refused.
+      // A refused measurement never becomes an audit, and a client can cause ten refusals a second.
       if (result.status === 'refused') this.#measured.ended(facts);
       done(result);
     });
@@ -103,11 +103,11 @@ export class Testimony {
     this.#propose({ kind: 'confirm', device, sequence, run, epoch, samples, peerRounds }, PATIENCE, done);
   }
 
-  /** Both at once, from version 6 on: nothing can come between a confirmation and the certificate that rests on it. */
+  /** Proposes both in one entry (from version 6 on), so that nothing can come between a confirmation and its certificate. */
   confirmAndIssue(device: string, sequence: number, clock: ClockReading, der: Uint8Array, done: Done): void {
     const { epoch, samples, peerRounds } = clock;
     this.#ways.sealed.submitWithOthers([
-      // If it is refused, so is the other one.
+      // No callback is needed: if the confirmation is refused, so is the certificate.
       this.#said(
         { kind: 'confirm', device, sequence, run: this.#run, epoch, samples, peerRounds },
         PATIENCE,
@@ -125,7 +125,7 @@ export class Testimony {
     this.#propose({ kind: 'void', device, sequence, reason }, PATIENCE, done);
   }
 
-  /** `address`: from where, remote address and port. */
+  /** @param address the client's remote address and port */
   sessionOpen(device: string, session: Uint8Array, software: string, address: string, done: Done): void {
     this.#propose({ kind: 'sessionOpen', device, session, software, address }, PATIENCE, done);
   }
@@ -152,12 +152,12 @@ export class Testimony {
     this.#propose({ kind: 'noticeAcknowledged', device, notice, statement, signature }, PATIENCE, done);
   }
 
-  /** What this node derived from its log for a month that nobody has reported yet. */
+  /** Proposes the report that this node derived from its log for a month that has none yet. */
   report(found: ReportFound, done: Done): void {
     this.#propose({ kind: 'report', ...found }, PERSISTENCE, done);
   }
 
-  /** What it derived for a report that another node made. */
+  /** Proposes what this node derived for a report that another node made. */
   reportDerived(found: Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>, done: Done): void {
     this.#propose({ kind: 'reportDerived', ...found }, PERSISTENCE, done);
   }
@@ -168,7 +168,7 @@ export class Testimony {
     this.#spool.record(reason === null ? change : { ...change, reason, detail });
   }
 
-  /** @param reading of the clock that was compared, right after it was */
+  /** @param reading the clock's reading right after the comparison */
   clockComparison(comparison: Comparison, reading: ClockReading): void {
     const { source, address, role, authenticated, offset, uncertainty, delay, state, sample } = comparison;
     const isKnown = reading.state === 'synchronised' || reading.state === 'holdover';
@@ -217,7 +217,7 @@ export class Testimony {
     this.#spool.record({ kind: 'clockAnomaly', code, source, detail: detail.slice(0, 1000) });
   }
 
-  /** Known to state machine version 6 only. */
+  /** Needs state machine version 6. */
   logRead({ identity, address }: Omit<Denial, 'reason'>, count: number): void {
     if (this.#version() < 6) return;
     this.#propose({ kind: 'logRead', identity: identity.slice(0, 400), count, address }, PERSISTENCE, nobody);
@@ -237,12 +237,12 @@ export class Testimony {
     this.#propose({ kind: 'nodeStopping', run: this.#run }, durNs(NS_PER_S), done);
   }
 
-  /** Known to state machine version 6 only. */
+  /** Needs state machine version 6. */
   nodeReport(report: NodeReport, done: Done): void {
     this.#propose({ kind: 'nodeReport', report }, PERSISTENCE, done);
   }
 
-  /** Known to state machine version 6 only. */
+  /** Needs state machine version 6. */
   backupMade(made: BackupMade, done: Done): void {
     this.#propose({ kind: 'backupMade', ...made }, PATIENCE, done);
   }
@@ -274,7 +274,7 @@ export class Testimony {
     this.#propose({ kind: 'stateDigest' }, PATIENCE, nobody);
   }
 
-  /** Known to state machine version 7 only. The caller goes on with the last root if this takes too long. */
+  /** Needs state machine version 7. The caller goes on with the last root if this takes too long. */
   doubtRoot(done: Done): void {
     this.#propose({ kind: 'doubtRoot' }, PATIENCE, done);
   }
@@ -283,7 +283,7 @@ export class Testimony {
     this.#propose({ kind: 'labAppend', items }, PATIENCE, done);
   }
 
-  /** Carries a person's signed command; what it says is theirs. */
+  /** Proposes a person's signed command. The person vouches for its content, and not this node. */
   signed(command: SignedCommandSubmission, done: Done): void {
     const { statement, signature, signer, algorithm, body, bodySalt } = command;
     const nonce = this.#random(16);

@@ -1,14 +1,14 @@
 /**
- * An idle log may still need an entry, for two reasons: records without a checkpoint boundary after them (bulk
- * appends that stopped) are to be covered, and an audit whose deadline has passed gets its outcome from the next
- * entry, even when the node that measured it is gone. A command that makes no record of its own serves both.
+ * Decides when an idle log needs an entry. There are two reasons: records without a checkpoint boundary after them (bulk appends that
+ * stopped) must be covered, and an audit whose deadline has passed gets its outcome from the next entry, even if the node that measured it
+ * is gone. A command that makes no record of its own serves both.
  */
 
 import type { Authority } from '../../authority/api.js';
 import { clockReason } from '../../authority/audits/verdict.js';
 import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 
-/** What is owed gets an entry after this long. */
+/** The entry is proposed once it has been needed for this long. */
 const CHECKPOINT_AFTER = NS_PER_S;
 
 export class OwedEntry {

@@ -1,7 +1,7 @@
 /**
- * Gets this node's commands committed, whoever leads. A command is named by its nonce; the answer is what the state
- * machine said of that nonce when it applied the entry, not what consensus said of the proposal, so that a change of
- * leader between the two costs a retry and never a wrong answer.
+ * Gets this node's commands committed, whichever node leads. A command is identified by its nonce. Its result is what the state machine
+ * reported for that nonce when it applied the entry, and not Raft's answer to the proposal. So a change of leader between the two costs a
+ * retry, and never gives a wrong answer.
  */
 
 import type { AuthorityEvent } from '../../authority/api.js';
@@ -17,8 +17,8 @@ const RETRY_MIN = durNs(20n * NS_PER_MS);
 export const RETRY_MAX = durNs(500n * NS_PER_MS);
 
 /**
- * Payload bytes that may wait here. Consensus refuses what it cannot hold, but only once it is asked: behind a stuck disk, or
- * without a leader, everything would wait in memory until its patience ends.
+ * The limit on waiting payload bytes. Raft refuses what it cannot hold, but only once it is asked: behind a stuck disk, or without a
+ * leader, everything would wait in memory until it times out.
  */
 export const MAX_WAITING_BYTES = 16 << 20;
 
@@ -30,11 +30,11 @@ export type CommandResult =
   /** The deadline passed. The command may still take effect. */
   | { readonly status: 'unknown'; readonly leader: string | null };
 
-/** A command in a payload, and who waits for its outcome. */
+/** A command within a payload, and the callback for its result. */
 export interface Awaited {
   readonly nonce: Uint8Array;
   readonly patience: DurNs;
-  /** Runs exactly once, after `patience` at the latest. */
+  /** Runs exactly once, after `timeout` at the latest. */
   readonly done: (result: CommandResult) => void;
 }
 
@@ -46,9 +46,9 @@ interface Waiting {
   readonly awaited: Map<string, { readonly done: Awaited['done']; readonly cancelDeadline: () => void }>;
   wait: DurNs;
   leader: string | null;
-  /** What consensus said last; null while it is asked. */
+  /** Raft's last answer; null while a proposal is outstanding. */
   last: ProposeResult['status'] | null;
-  /** Some proposal of it has an unknown fate. */
+  /** Whether an earlier attempt had an unknown result, and so may still commit. */
   mayCommit: boolean;
   cancelRetry: () => void;
 }
@@ -63,7 +63,7 @@ export class Proposals {
   #waitingBytes = 0;
   #stopped = false;
 
-  /** @param onCommit told how long an accepted command took, from its submission until applied here */
+  /** @param onCommit receives the time from the submission of an accepted command until it was applied here */
   constructor(
     raft: Pick<Raft, 'propose' | 'readIndex'>,
     timers: Timers,
@@ -80,14 +80,14 @@ export class Proposals {
     return this.#mono();
   }
 
-  /** Runs a task soon, and not before this turn has ended. Returns the cancellation. */
+  /** Runs a task after `delay`, never synchronously. Returns a function that cancels it. */
   after(delay: DurNs, task: () => void): () => void {
     return this.#timers.after(delay, task);
   }
 
   /**
-   * `done` runs exactly once, after `patience` at the latest. Consensus may take longer to say that it does not know: a node that
-   * stops, and could lead as soon as it is back, must not wait for that.
+   * `done` runs exactly once, after `timeout` at the latest. Raft may take longer to report an unknown result, and a node that stops, and
+   * could lead as soon as it is back, must not wait for that.
    */
   submit(
     nonce: Uint8Array,
@@ -98,7 +98,7 @@ export class Proposals {
     this.submitTogether(payload, [{ nonce, patience, done }]);
   }
 
-  /** A payload with several commands, each with its own answer. */
+  /** Submits a payload with several commands, each of which gets its own result. */
   submitTogether(payload: Uint8Array, commands: readonly Awaited[]): void {
     if (this.#waitingBytes + payload.length > MAX_WAITING_BYTES) {
       for (const { done } of commands) this.#timers.after(durNs(0n), () => done({ status: 'overloaded' }));
@@ -126,7 +126,7 @@ export class Proposals {
 
   /** Called for every event of an applied entry. */
   applied(event: AuthorityEvent, { index, payload }: Pick<Entry, 'index' | 'payload'>): void {
-    // Most nodes wait for nothing: every entry of all others' commands comes by here.
+    // Fast path: the commands of all nodes pass through here, and mostly this node waits for none.
     if (this.#waiting.size === 0 || (event.kind !== 'accepted' && event.kind !== 'refused')) return;
     const key = keyOf(event.nonce);
     const waiting = this.#waiting.get(key);
@@ -157,8 +157,8 @@ export class Proposals {
     waiting.last = result.status;
     if (result.status === 'notLeader') waiting.leader = result.leader;
     else if (result.status === 'unknown') waiting.mayCommit = true;
-    // `applied` without an answer: several commands under one seal were committed twice, and the first time has answered whoever waited
-    // then. Trying again is safe.
+    // `applied` without a result from apply: a signed batch was committed twice, and the first time answered the callers of that time.
+    // Trying again is safe.
     this.#retry(waiting);
   }
 
@@ -200,9 +200,9 @@ export class Proposals {
 }
 
 /**
- * Whether an event answers our command. The nonce is not enough: a leader sees the nonces of others,
- * and could use one in a command of its own. An accepted command may carry the seal of an earlier
- * attempt. A refusal may be because of the seal, so it counts only for exactly the same bytes.
+ * Whether an event answers our command. The nonce is not enough: a leader sees the nonces of others, and could use one in a command of its
+ * own. An accepted command may carry the signature of an earlier attempt. A refusal may be due to the signature, so it counts only for
+ * exactly the same bytes.
  */
 const isAnswer = (kind: 'accepted' | 'refused', payload: Uint8Array, proposed: Uint8Array): boolean =>
   equalBytes(payload, proposed) ||

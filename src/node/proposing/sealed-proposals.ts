@@ -1,7 +1,7 @@
 /**
- * Proposals of what this node says in its own name, signed with its log key. From state machine version 6 on, a node that has much to say
- * collects it for a moment, and says it together, in one entry under one seal: each entry costs every node a synced write, a
- * verification and several messages. A node that has little to say never waits.
+ * Signs node commands with the log key and proposes them. From state machine version 6 on, a busy node collects commands for a moment and
+ * proposes them as one signed batch, because each entry costs every node a synced write, a verification and several messages. A node with
+ * few commands never waits.
  */
 
 import {
@@ -18,12 +18,12 @@ import type { NodeSigner } from '../environment.js';
 import type { Awaited, CommandResult, Proposals } from './proposals.js';
 
 const TOGETHER_SINCE = 6;
-/** In so long, a node sends two such entries, as many as one audit needs, and the next one afterwards. */
+/** A node sends at most two batches within this window, which is as many as one audit needs. */
 const WINDOW = durNs(60n * NS_PER_MS);
 
 type Done = (result: CommandResult) => void;
 
-/** An encoded command without its seal. */
+/** An encoded command that is not signed yet. */
 export interface Said extends Awaited {
   readonly payload: Uint8Array;
 }
@@ -33,14 +33,14 @@ export class SealedProposals {
   readonly #signer: Pick<NodeSigner, 'testify'>;
   readonly #version: () => number;
   readonly #applied: () => number;
-  /** What waits, in groups that must not be divided. */
+  /** The queued commands, in groups that must not be split. */
   #waiting: (readonly Said[])[] = [];
-  /** When the last two entries left. */
+  /** When the last two batches were sent. */
   #sentAt: readonly [MonoNs | null, MonoNs | null] = [null, null];
 
   /**
-   * @param version of the state machine in force
-   * @param applied last entry that this node has applied
+   * @param version the state machine version in force
+   * @param applied the last entry that this node has applied
    */
   constructor(
     proposals: Pick<Proposals, 'submit' | 'submitTogether' | 'after' | 'now'>,
@@ -54,7 +54,7 @@ export class SealedProposals {
     this.#applied = applied;
   }
 
-  /** As `Proposals.submit`: alone, and at once. */
+  /** Like `Proposals.submit`: signs and proposes one command at once, without batching. */
   submit(nonce: Uint8Array, payload: Uint8Array, patience: DurNs, done: Done): void {
     const applied = this.#applied();
     this.#signer.testify(toBeSealed(payload, applied), (error, signature) => {
@@ -81,7 +81,7 @@ export class SealedProposals {
     const now = this.#proposals.now();
     const [beforeLast] = this.#sentAt;
     const free = beforeLast === null ? now : beforeLast + WINDOW;
-    // What is said in one turn goes together in any case.
+    // Even without a delay, commands from the same turn of the event loop share a batch.
     this.#proposals.after(durNs(free > now ? free - now : 0n), () => this.#send());
   }
 
@@ -89,7 +89,7 @@ export class SealedProposals {
     this.#sentAt = [this.#sentAt[1], this.#proposals.now()];
     const entries: (readonly Said[])[] = [];
     while (this.#waiting.length > 0) entries.push(this.#next());
-    // Only now: an answer can come at once, and say something new.
+    // Propose only after emptying the queue: a callback may run at once and submit a new command.
     for (const commands of entries) this.#propose(commands);
   }
 
@@ -130,8 +130,6 @@ export class SealedProposals {
   }
 }
 
-/**
- * This node was far behind when it signed. It has caught up since, or it would not know of the refusal: it signs again.
- */
+/** Whether this node was too far behind when it signed. Having applied the refusal, it has caught up, and can sign again. */
 const isOutdated = (result: CommandResult): boolean =>
   result.status === 'refused' && result.reason === 'SEAL_OUTDATED';

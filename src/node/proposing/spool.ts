@@ -1,14 +1,11 @@
 /**
- * What restricts, and what went wrong, acts first and is recorded after: when nobody can commit, the record waits here. A
- * bounded queue on an fsynced file; everything in it is proposed in order once a leader is known, with the time at which it
- * happened, and the state machine marks it `delayed`.
+ * Restrictions and faults take effect first and are recorded afterwards: while nothing can be committed, their records wait here. The spool
+ * is a bounded queue in a synced file. Once a leader is known, its records are proposed in order, each with the time of its event, and the
+ * state machine marks them `delayed`.
  *
- * Invariants: nothing leaves the queue before the state machine has answered for it; a record whose fate is unknown is
- * proposed again under its own nonce, which the state machine remembers, so that it is there exactly once however often the
- * node restarts; what does not fit is counted, and the count is on record.
- *
- * If we crash after a commit and before the file is cleared, the start proposes again what the log already holds, and the
- * nonce answers for it.
+ * Invariants: a record leaves the queue only when the state machine has answered for it. A record with an unknown result is proposed again
+ * under the same nonce, which the state machine remembers, so it is recorded exactly once, even after a crash between the commit and the
+ * clearing of the file. Records that do not fit are counted, and the count is recorded.
  */
 
 import {
@@ -22,12 +19,12 @@ import { durNs, NS_PER_S, type DurNs, type MonoNs } from '../../time/types.js';
 import type { SpoolStore } from '../environment.js';
 import type { CommandResult } from './proposals.js';
 
-/** Records that wait at most, beside stop orders. */
+/** The most records that may wait, not counting stop orders. */
 export const SPOOL_RECORDS = 256;
-/** A record that nobody commits within this is written down. */
+/** A record that is not committed within this timeout is written to the spool file. */
 const FIRST_PATIENCE: DurNs = durNs(2n * NS_PER_S);
 const DRAIN_PATIENCE: DurNs = durNs(5n * NS_PER_S);
-/** What is committed this soon after it happened is not called delayed. */
+/** A record that is committed this soon after its event is not marked as delayed. */
 const PROMPT: DurNs = durNs(5n * NS_PER_S);
 /** Kinds of stored items. */
 const TAG_RECORD = 1;
@@ -50,17 +47,17 @@ export interface SpoolDeps {
     patience: DurNs,
     done: (result: CommandResult) => void,
   ) => void;
-  /** The file could not be read or written: what waits is lost with this process. */
+  /** Called if the file cannot be read or written. The waiting records are then lost when this process ends. */
   readonly failed: (error: Error) => void;
 }
 
 interface Waiting {
   readonly nonce: Uint8Array;
-  /** As it is proposed soon after it happened; null for one that was read from the file. */
+  /** The payload without the mark `delayed`; null for a record that was read from the file. */
   readonly prompt: Uint8Array | null;
   readonly delayed: Uint8Array;
   readonly since: MonoNs;
-  /** What the state machine said of it; not asked for by an earlier run any more. */
+  /** Receives the state machine's result; null if nobody waits for it, as for a record of an earlier run. */
   readonly answered: ((result: CommandResult) => void) | null;
 }
 
@@ -79,7 +76,7 @@ export class Spool {
     this.#deps = deps;
   }
 
-  /** Takes over what an earlier run left. */
+  /** Loads the records that an earlier run left. */
   load(): void {
     this.#deps.store.load((error, items) => {
       if (error !== null) this.#deps.failed(error);
@@ -98,7 +95,7 @@ export class Spool {
     return this.#queue.length;
   }
 
-  /** Records a restriction or a fault: at once if somebody can commit it, otherwise as soon as somebody can. */
+  /** Records a restriction or a fault: at once if there is a leader, otherwise as soon as there is one. */
   record(statement: Command, answered: ((result: CommandResult) => void) | null = null): void {
     const { node, random, mono, happened } = this.#deps;
     const nonce = random(16);
@@ -121,7 +118,7 @@ export class Spool {
     });
   }
 
-  /** Called now and then: proposes what waits, one after another. */
+  /** Called periodically: proposes the waiting records one after another. */
   drain(): void {
     const next = this.#queue[0];
     if (this.#draining || !this.#loaded || !this.#deps.hasLeader()) return;
@@ -131,7 +128,7 @@ export class Spool {
     const payload = next.prompt === null || late ? next.delayed : next.prompt;
     this.#deps.submit(next.nonce, payload, DRAIN_PATIENCE, (result) => {
       this.#draining = false;
-      // Refused is answered too: the refusal is a record.
+      // A refusal also counts as an answer, because it is recorded.
       if (!isDecided(result)) return;
       this.#queue.shift();
       next.answered?.(result);
@@ -149,7 +146,7 @@ export class Spool {
       return;
     }
     const detail = `${lost} records of restrictions and faults did not fit while nothing could be committed`;
-    // Until the loss is on record as well, only the file knows of it.
+    // Keep the file until the loss is recorded too: nothing else knows of it.
     this.record({ kind: 'clockAnomaly', code: 'spoolOverflow', source: '', detail }, () => {
       if (this.#queue.length === 0) this.#clear();
     });
@@ -161,11 +158,11 @@ export class Spool {
     });
   }
 
-  /** @param isOrder a person's stop order always fits: its device was told already, and there is one a device at most */
+  /** @param isOrder a person's stop order always fits: its device has been told already, and there is at most one per device */
   #keep(waiting: Waiting, isOrder: boolean): void {
     if (this.#queue.length >= SPOOL_RECORDS && !isOrder) {
       this.#lost++;
-      // Written down as it doubles: the file stays small, and a restart knows the size of the loss.
+      // The count is written each time it doubles: the file stays small, and a restart knows the size of the loss.
       if (this.#lost < this.#lostReported * 2) return;
       this.#lostReported = this.#lost;
       this.#append(lostItem(this.#lost));
@@ -184,7 +181,7 @@ export class Spool {
     });
   }
 
-  /** Null for what is no command of this node: another version wrote it, and it says nothing that could be proposed. */
+  /** Returns null for an item that is not a command of this node, such as one written by another version. */
   #waitingOf(delayed: Uint8Array): Waiting | null {
     const decoded = decodeCommand(delayed, SUPPORTED_VERSION);
     if (!decoded.ok || decoded.envelope.node !== this.#deps.node) return null;

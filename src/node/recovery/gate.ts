@@ -59,8 +59,8 @@ export class RecoveryGate {
   }
 
   /**
-   * @param report undefined: the SDK does not report stops
-   * @param done null admits the device; then any stop that it reported is either replaced by the one that stands, or released
+   * @param report undefined if the SDK does not report stops
+   * @param done null admits the device; any stop that it reported is then either replaced by the current one, or released
    */
   judge(device: string, report: StopReport | undefined, done: (barred: Barred | null) => void): void {
     const { authority, reported, caughtUp } = this.#parts;
@@ -116,7 +116,7 @@ export class RecoveryGate {
   }
 }
 
-/** After a recovery another record stands at the leaf of a lost one. */
+/** Whether the leaf is the record of this stop. After a recovery, a different record may have the index of a lost one. */
 function isRecordOf(leaf: Uint8Array, device: string, { reason }: StopOrderMessage): boolean {
   const stop = recordAs('stopOrder', recordOf(leaf));
   return stop?.device === device && stop.reason === reason;

@@ -1,10 +1,9 @@
 /**
- * The clients that are on their way in: from Hello to the verdict of their first audit. Each costs commits, signatures and a
- * checkpoint on all nodes. When power returns they all come at once, and would take from consensus and from the sessions that stand
- * what these need to live. So only some are let in at a time, the others wait in line, or are told when to come back, each at a
- * moment of its own.
+ * The admission queue for clients, from Hello to the verdict of their first audit. Each admission costs commits, signatures and a
+ * checkpoint on all nodes. After a power cut all clients come at once, and would starve consensus and the established sessions. So only a
+ * few are admitted at a time; the others wait in the queue, or are each given their own time to come back.
  *
- * Invariant: whoever enters either begins or is turned away, once, unless it has left before.
+ * Invariant: every client that enters either begins or is turned away, exactly once, unless it has left before.
  */
 
 import {
@@ -19,36 +18,36 @@ import {
 } from '../../time/types.js';
 
 export interface ArrivalLimits {
-  /** Clients on their way in at the same time. */
+  /** How many clients are admitted at the same time. */
   readonly places: number;
-  /** How long one waits for a place before it is turned away. */
+  /** How long a client waits for a place before it is turned away. */
   readonly patience: DurNs;
   /** The longest pause that is asked of a client. */
   readonly longestPause: DurNs;
 }
 
-/** Released clients leave a node that has not answered Hello within three seconds, handshakes included. */
+/** Released SDKs leave a node that has not answered Hello within three seconds, handshakes included. */
 export const ARRIVAL_LIMITS: ArrivalLimits = {
   places: 16,
   patience: durNs(2n * NS_PER_S),
   longestPause: durNs(60n * NS_PER_S),
 };
 
-/** A client that said how long it waits for its turn. */
+/** A client that stated in its Hello how long it is willing to wait. */
 export interface PatientClient {
   readonly patience: DurNs;
-  /** Called at once if it has to wait, with the time until its turn, as far as that is known. */
+  /** Called at once if the client is queued, with its estimated waiting time. */
   readonly inLine: (expected: DurNs) => void;
 }
 
 /**
- * A client in line waits so many times as long as expected (proto/taa/v1/time.proto, InLine): the first of a crowd say little about the
- * others.
+ * A queued client waits up to this multiple of the estimate (proto/taa/v1/time.proto, InLine): the first clients of a crowd are a poor
+ * guide to the rest.
  */
 const TIMES_EXPECTED = 4n;
-/** Time from one free place to the next, until it was measured. */
+/** The assumed time from one free place to the next, until it has been measured. */
 const FIRST_INTERVAL: DurNs = durNs(60n * NS_PER_MS);
-/** A place that stayed free, or a client that was slow, says nothing about how fast clients get in. */
+/** Caps each measured interval: an idle place or a slow client says nothing about the rate of admission. */
 const LONGEST_INTERVAL: DurNs = durNs(500n * NS_PER_MS);
 const SHORTEST_PAUSE: DurNs = durNs(250n * NS_PER_MS);
 
@@ -73,9 +72,9 @@ export class Arrivals {
   #entering = 0;
   #turnedAway = 0;
   #interval: DurNs = FIRST_INTERVAL;
-  /** When a place became free while somebody waited for it. */
+  /** When a place last became free while a client was queued. */
   #lastFree: MonoNs | null = null;
-  /** The moment that the last client was given to come back. */
+  /** The retry time that was given to the last client that was turned away. */
   #lastTicket: MonoNs = monoNs(0n);
 
   constructor(timers: Timers, mono: () => MonoNs, limits: ArrivalLimits = ARRIVAL_LIMITS) {
@@ -89,10 +88,10 @@ export class Arrivals {
   }
 
   /**
-   * @param begin called once there is a place: perhaps at once
+   * @param begin called once there is a place, perhaps at once
    * @param turnedAway called instead, with the pause after which to come back
-   * @param patient null: it leaves a node that does not answer soon, and is turned away before that
-   * @returns to be called when the client is in, or gone; more than once does no harm
+   * @param patient null for a client that leaves a slow node; it is turned away before it would leave
+   * @returns a function to call when the client is admitted or gone; calling it twice does no harm
    */
   enter(
     begin: () => void,
@@ -116,7 +115,7 @@ export class Arrivals {
     const one: Waiting = {
       begin: () => {
         leave = this.#begin(begin);
-        // It may have ended while it began, and then had no place to give back yet.
+        // The session may have ended during `begin`, before it had a place to release.
         if (isGone) leave();
       },
       turnedAway,
@@ -132,7 +131,7 @@ export class Arrivals {
     };
   }
 
-  /** No session can be opened here now: whoever is in line does better elsewhere. */
+  /** Turns all queued clients away, because no session can be opened here now. */
   dismiss(): void {
     for (const one of [...this.#waiting]) {
       this.#waiting.delete(one);
@@ -150,7 +149,7 @@ export class Arrivals {
       this.#entering -= 1;
       this.#next();
     };
-    // It may end before `begin` returns, and then has no way to say so.
+    // The session may end before `begin` returns, and cannot call `leave` until then.
     begin();
     return leave;
   }
@@ -175,8 +174,8 @@ export class Arrivals {
   }
 
   /**
-   * One after another, as fast as clients get in: those who come back find a place, and not each other.
-   * @param line how long those take who wait here
+   * Gives the client a retry time. These are spaced at the rate of admission, so that returning clients do not collide.
+   * @param queueTime how long the clients in the queue will take
    */
   #turnAway(turnedAway: (pause: DurNs) => void, line: DurNs): void {
     this.#turnedAway += 1;

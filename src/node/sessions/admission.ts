@@ -1,6 +1,6 @@
 /**
- * Who may open a session, and when this node may measure: judged by replicated state and by the node's own condition, at the
- * moment of asking, so that a suspension takes effect at commit.
+ * Decides who may open a session, and when this node may measure. Each decision uses the current replicated state and the node's own
+ * condition, so that a suspension takes effect as soon as it is committed.
  */
 
 import type { Authority } from '../../authority/api.js';
@@ -12,7 +12,7 @@ import { posixSeconds } from '../../base/calendar.js';
 import { personNamed } from '../../verify/members/people.js';
 import type { Refusal } from '../../wire/messages.js';
 
-/** A caller as the TLS handshake proved it. */
+/** A caller, as authenticated by the TLS handshake. */
 export interface AdmittedCaller {
   readonly identity: string;
   readonly role: string;
@@ -44,7 +44,7 @@ export function admission(authority: Authority, caller: AdmittedCaller, acts = f
 
 const nameIn = (identity: string): string => identity.slice(identity.lastIndexOf('/') + 1);
 
-/** Without the registered key nobody learns whether somebody has this name. */
+/** Without the registered key, a caller cannot learn whether this name exists. */
 function subscriberAdmission(authority: Authority, { identity, spki }: AdmittedCaller): Refusal | null {
   const person = personNamed(authority.people(), nameIn(identity));
   if (person?.role !== 'subscriber' || !equalBytes(person.spki, spki)) {

@@ -1,6 +1,6 @@
 /**
- * The node's side of one client session: time distribution, audits and their outcomes, stop orders. A pure reaction to messages,
- * timers and what the state machine reports. How the client's clock is measured stands in ./client-measurement.ts.
+ * The node's side of one client session: time distribution, audits and their outcomes, stop orders. It only reacts to messages, timers and
+ * events of the state machine. The client's clock is measured in ./client-measurement.ts.
  */
 
 import type { Authority, AuthorityEvent } from '../../authority/api.js';
@@ -35,12 +35,12 @@ import type { RecoveryGate } from '../recovery/gate.js';
  */
 const AUDIT_SPACING = durNs(100n * NS_PER_MS);
 /**
- * A client that keeps to the spacing by its own clock is heard a little early if its request before took longer on the way. What a request
- * comes too early is added to the next spacing.
+ * A request may arrive this much too early, because the previous one may have been delayed on the way. The difference is added to the next
+ * spacing.
  */
 const AUDIT_JITTER = durNs(50n * NS_PER_MS);
 
-/** How often, and how many times, a new session is looked at until its client counts as in. */
+/** How often, and how many times, a new session is checked until its client counts as admitted. */
 const ENTRANCE_LOOK = durNs(NS_PER_S);
 const ENTRANCE_LOOKS = 5;
 
@@ -59,7 +59,7 @@ export interface SessionNode extends MeasuringNode {
   /** Why this node may not measure now, or null. */
   mayMeasure(reading: ClockReading): Refusal | null;
   certified(): boolean;
-  /** For a client that takes notices. */
+  /** Creates the notice delivery for a client that accepts notices. */
   notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
 }
 
@@ -79,7 +79,7 @@ export class AuditSession {
   #measuring: ClientMeasurement | null = null;
   #lastAudit: MonoNs | null = null;
   #acknowledging = false;
-  /** Gives back the place among the clients that are on their way in. */
+  /** Releases this client's place in the admission queue. */
   #leaveEntrance: () => void = () => undefined;
   #cancelEntrance: () => void = () => undefined;
   #lastRequest = 0;
@@ -109,7 +109,7 @@ export class AuditSession {
     return this.#deviceId;
   }
 
-  /** The client's session id from its committed opening on; null before. */
+  /** The client's session id once the opening is committed; null before. */
   get openedAs(): Uint8Array | null {
     return this.#opened ? this.#session : null;
   }
@@ -120,7 +120,7 @@ export class AuditSession {
 
   receive(message: SessionRequest): void {
     if (this.#closed) return;
-    // T4 before anything else: the answer to a probe is a measurement.
+    // Read T4 before anything else: the answer to a probe is a measurement.
     const reading =
       message.kind === 'probeReply' || message.kind === 'timeQuery' ? this.#node.env.clockReading() : null;
     if (message.kind === 'hello') {
@@ -190,10 +190,7 @@ export class AuditSession {
       this.#write({ kind: 'otherProgram', node: event.node });
   }
 
-  /**
-   * @param reason of a stop order that cannot be committed yet,
-   * and so has no number; null: the order was refused in the end
-   */
+  /** @param reason the reason of a stop order that is not committed yet, and so has no number; null if it was refused in the end */
   stopAhead(reason: string | null): void {
     if (!this.#live || this.#closed) return;
     this.#write(
@@ -244,7 +241,7 @@ export class AuditSession {
         ? null
         : { patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
-    // It may have ended before there was a place to give back.
+    // The session may have ended before it had a place to release.
     if (this.#closed) this.#isIn();
   }
 
@@ -260,13 +257,13 @@ export class AuditSession {
     );
   }
 
-  /** The first audit has its verdict, or there will be none soon: the next client may begin. */
+  /** Lets the next client begin, because the first audit has its verdict or will not have one soon. */
   #isIn(): void {
     this.#cancelEntrance();
     this.#leaveEntrance();
   }
 
-  /** A client whose lease still runs asks for no audit; one whose audit cannot end must not keep others out. */
+  /** Releases the place in time: a client whose lease still runs asks for no audit, and a stuck audit must not keep others out. */
   #watchEntrance(looks: number): void {
     this.#cancelEntrance = this.#node.env.timers.after(ENTRANCE_LOOK, () => {
       const isAudited = this.#lastRequest > 0;
@@ -275,7 +272,7 @@ export class AuditSession {
     });
   }
 
-  /** What Welcome says of stops is true at the entry that opened the session: the client may rely on it. */
+  /** The stop state in Welcome is true as of the entry that opened the session, so the client may rely on it. */
   #openingDecided(result: CommandResult): void {
     if (this.#closed) return;
     const device = this.#node.authority.device(this.#deviceId);
@@ -294,7 +291,7 @@ export class AuditSession {
   #welcome(): void {
     const { node, authority } = this.#node;
     const device = authority.device(this.#deviceId);
-    // Until now nothing that was applied concerned this session.
+    // Check the device again: the session has ignored all applied events until now.
     if (device === undefined || !holdsKey(device, this.#caller.spki)) {
       this.#fail(device === undefined ? REMOVED : SUSPENDED);
       return;
@@ -335,7 +332,7 @@ export class AuditSession {
     if (session === null || device === undefined) return;
     if (this.#measuring !== null) {
       if (request <= this.#measuring.request) return;
-      // The client has given it up, because its clock had no reading for a moment: it would wait until the probe times out.
+      // The client abandoned the last request, because its clock briefly had no reading. Do not make it wait for the probe timeout.
       this.#measuring.end('PROBE_TIMEOUT');
     }
     const known = authority.auditOfRequest(device.id, session, request);
@@ -379,9 +376,9 @@ export class AuditSession {
   #commit(facts: MeasurementFacts): void {
     const { env, authority, issuance, testimony } = this.#node;
     const { session, request } = facts;
-    // What will confirm the measurement starts now, in parallel with the commit.
+    // Start the peer rounds that will confirm the measurement now, in parallel with the commit.
     if (authority.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
-    // What restricts acts first: a failure is told at once, and recorded after.
+    // Restrictions act first: a failure is sent at once, and recorded afterwards.
     const foreseen = issuance.foresee(facts);
     if (foreseen !== null) this.#write(foreseen);
     testimony.measure(facts, (result) => {
@@ -414,7 +411,7 @@ export class AuditSession {
         this.#node.observer?.certified(durNs(this.#node.env.mono() - this.#lastAudit));
       }
     });
-    // Unless the answer has come already.
+    // The callback above may have run already.
     if (this.#awaited.has(request)) this.#awaited.set(request, cancel);
   }
 
@@ -435,7 +432,7 @@ export class AuditSession {
   }
 
   #write(message: SessionResponse): void {
-    // After an inconclusive audit it tries again: if the next one were let in then, all would try at once, and delay each other's probes.
+    // After an inconclusive audit the client retries and keeps its place: otherwise all would retry at once, and delay each other's probes.
     if (message.kind === 'outcome' && message.verdict !== 'inconclusive') this.#isIn();
     if (!this.#closed && !this.#send(message)) {
       this.#fail(refusal('SLOW_CONSUMER', 'the client does not read what it is sent'));

@@ -1,9 +1,9 @@
 /**
- * Measures the clock of a client that answers probes, on a stream that its session lends. What comes of it are the facts that
- * this node testifies, or the reason why there are none.
+ * Measures a client's clock by probes on the stream of its session. The result is the facts that this node proposes, or the reason why
+ * there are none.
  *
- * T1 is read right before a probe is handed to the stream, and T4 first thing when the answer arrives: whatever the stream, the
- * scheduler or the collector do in between makes the interval wider, never wrong.
+ * T1 is read right before a probe is handed to the stream, and T4 as soon as the answer arrives. Delays in the stream, the scheduler or the
+ * garbage collector make the interval wider, never wrong.
  */
 
 import type { AuditSample, MeasurementFacts } from '../../authority/model.js';
@@ -18,11 +18,11 @@ import type { Environment } from '../environment.js';
 /** Exchanges per audit; the one with the shortest round trip counts. */
 const PROBES_PER_AUDIT = 4;
 /**
- * While none of them was answered quickly enough to decide anything, more follow: an inconclusive measurement costs all nodes a record,
- * and the client would ask for the next one at once. State machine and released clients admit 64.
+ * More probes follow, up to this limit, while no round trip was short enough: an inconclusive measurement costs all nodes a record, and the
+ * client would ask again at once. The state machine and released SDKs accept 64.
  */
 const MOST_PROBES = 32;
-/** Before each of those: whoever is slow is busy, and would only be kept from becoming quick. */
+/** The pause before each additional probe: a slow client is busy, and more probes would keep it so. */
 const BUSY_PAUSE = durNs(200n * NS_PER_MS);
 /** A client that does not answer a probe or sign its readings within this is not measured. */
 const ANSWER_DEADLINE = durNs(2n * NS_PER_S);
@@ -32,7 +32,7 @@ export interface MeasuringNode {
   readonly env: Pick<Environment, 'clockReading' | 'random' | 'timers' | 'verifier'>;
   readonly cluster: string;
   readonly node: string;
-  /** Names this process. */
+  /** The random id of this process. */
   readonly run: Uint8Array;
 }
 
@@ -40,9 +40,9 @@ export interface MeasuredClient {
   readonly device: string;
   readonly session: Uint8Array;
   readonly request: number;
-  /** Of the key with which it signs its readings. */
+  /** The public key with which the client signs its readings. */
   readonly spki: Uint8Array;
-  /** Of a round trip that decides anything. */
+  /** The longest round trip that can give a verdict. */
   readonly maxDelay: DurNs;
 }
 
@@ -63,7 +63,7 @@ export class ClientMeasurement {
   #cancelTimer: () => void = () => undefined;
 
   /**
-   * @param clock as it was when it was found fit to measure
+   * @param clock the reading with which this node was found fit to measure
    * @param done runs once, unless the measurement is cancelled: with the facts, or with the reason why there are none
    */
   constructor(

@@ -8,7 +8,7 @@ import { type MonoNs, MINUTE } from '../../time/types.js';
 export interface Denial {
   readonly identity: string;
   readonly reason: string;
-  /** From where, if the connection told. */
+  /** The caller's remote address, if it is known. */
   readonly address: string | undefined;
 }
 
@@ -19,11 +19,11 @@ export class Denials {
   readonly #mono: () => MonoNs;
   readonly #tell: (denial: Denial, count: number) => void;
   readonly #period: bigint;
-  /** Told within this period, with the last of each and how many came since. */
+  /** The denials already recorded in this period, each with its latest occurrence and the number of repeats. */
   readonly #known = new Map<string, { last: Denial; count: number }>();
   #periodEnds = 0n;
 
-  /** @param period in which the first one is told at once, and the others are counted */
+  /** @param period within it, the first denial is recorded at once and the others are only counted */
   constructor(mono: () => MonoNs, tell: (denial: Denial, count: number) => void, period = MINUTE) {
     this.#period = period;
     this.#mono = mono;

@@ -1,7 +1,7 @@
 /**
- * Makes the steps of an audit that only the measuring node can make: confirm, sign and issue, or void. What is to be done
- * follows from replicated state alone (src/authority/audits/issuance.ts); this file remembers only what is under way, so that
- * a restart at any point goes on from the log.
+ * Takes the steps of an audit that only the measuring node can take: confirm, sign and issue, or void. The next step follows from
+ * replicated state alone (src/authority/audits/issuance.ts); this file remembers only which steps are under way, so that a restart at any
+ * point continues from the log.
  */
 
 import type { Authority, IssuanceStep } from '../../authority/api.js';
@@ -16,15 +16,15 @@ import type { Environment } from '../environment.js';
 import type { Testimony } from '../proposing/node-commands.js';
 
 export interface IssuanceListener {
-  /** Beside a clock that serves time: whether this node may confirm and sign at all now. */
+  /** Whether this node may confirm and sign now, given that its clock serves time. */
   readonly mayIssue: (reading: ClockReading) => boolean;
-  /** Whether this process made the measurement that stands under its name. */
+  /** Whether this process really made a measurement that the log attributes to this node. */
   readonly isOwn: (facts: MeasurementFacts) => boolean;
-  /** A step is about to be taken; only tests that kill between steps listen. */
+  /** Called before each step. Only tests that kill the node between steps use it. */
   readonly step: (kind: IssuanceStep['kind'] | 'propose', audit: Audit) => void;
 }
 
-/** Two hurried rounds are over by then, unless an answer was lost. */
+/** Two requested peer rounds finish within this time, unless an answer was lost. */
 const ROUNDS_TAKE = durNs(100n * NS_PER_MS);
 
 export class Issuance {
@@ -36,7 +36,7 @@ export class Issuance {
   readonly #listener: IssuanceListener;
   /** Steps that were begun and not yet answered: "device/sequence/kind". */
   readonly #underWay = new Set<string>();
-  /** Since when a measurement waits for rounds among the peers, or for those that were asked for last. */
+  /** Since when a measurement has waited for the peer rounds that were requested last. */
   #waitsSince: MonoNs | null = null;
 
   constructor(
@@ -55,7 +55,7 @@ export class Issuance {
     this.#listener = listener;
   }
 
-  /** After anything that may have made a step possible: an applied entry, a clock sample, a timer. */
+  /** Called after anything that may have made a step possible: an applied entry, a clock sample, a timer. */
   advance(): void {
     if (this.#authority.pending(this.#node).length === 0) {
       this.#waitsSince = null;
@@ -92,8 +92,8 @@ export class Issuance {
   }
 
   /**
-   * Rounds among the peers were asked for when the measurement ended. If they did not confirm it, more are asked for: it must not wait
-   * until the next ones come by themselves.
+   * Peer rounds were requested when the measurement ended. If they did not confirm it, this requests more, so that it does not wait for the
+   * regular ones.
    */
   #hurry(reading: ClockReading): void {
     const { confirmBy } = this.#authority.policy();
@@ -109,7 +109,7 @@ export class Issuance {
     }
   }
 
-  /** A failure that apply is going to find: the client hears of it before it is recorded. */
+  /** The outcome if apply is going to find a failure, otherwise null. The client is sent a failure before it is recorded. */
   foresee(facts: MeasurementFacts): OutcomeMessage | null {
     const judgement = this.#authority.judge(facts);
     if (judgement?.verdict !== 'fail') return null;
@@ -149,8 +149,8 @@ export class Issuance {
   }
 
   /**
-   * From version 6 on, the certificate goes into the same entry. What it says follows from the committed measurement and from what this
-   * node's clock has just shown. If that entry never comes to the log, neither has been said to anybody.
+   * From version 6 on, the certificate goes into the same entry as the confirmation. Its content follows from the committed measurement and
+   * the current clock reading. If that entry is never committed, nobody has seen either.
    */
   #confirm(audit: Audit, reading: ClockReading, answered: () => void): void {
     const by = confirmedBy(this.#authority.policy().confirmBy, audit.facts, reading);
@@ -198,7 +198,7 @@ export class Issuance {
     });
   }
 
-  /** With a new issuing certificate, an audit makes another statement, or none. */
+  /** Whether the statement is unchanged. With a new issuing certificate, an audit yields a different statement, or none. */
   #isStill(toBeSigned: Uint8Array, audit: Audit): boolean {
     const now = this.#authority.toBeSigned(audit);
     return now !== null && equalBytes(now, toBeSigned);

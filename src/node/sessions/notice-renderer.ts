@@ -1,6 +1,6 @@
 /**
- * Writes what a subscriber reads of a notice, from the log: the notice, the record that it is about, and what lies beside them. Whatever
- * was erased there meanwhile is left out.
+ * Renders a notice for a subscriber from the log: the notice, the record that it is about, and their detached bodies. Anything that has
+ * been erased meanwhile is left out.
  */
 
 import type { DetachedBody } from '../../audit/types.js';
@@ -23,7 +23,7 @@ export interface Letter extends Message {
   /** Leaf of the notice. */
   readonly notice: number;
   readonly topic: NoticeKind;
-  /** What it says, for programs. */
+  /** The content in machine-readable form. */
   readonly values: Readonly<Record<string, string>>;
 }
 
@@ -37,11 +37,11 @@ export interface LettersDeps {
   /** Null if it was erased, or is not here. */
   readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
   readonly leapTable: () => LeapTable;
-  /** Whom subscribers ask. */
+  /** The operator's contact for subscribers. */
   readonly contact: string | undefined;
 }
 
-/** What was read for one letter. */
+/** The data that was read to render one notice. */
 interface Sources {
   readonly notice: NoticeRecord;
   readonly behind: CborMap | null;
@@ -118,7 +118,7 @@ export class Letters {
   }
 }
 
-/** Letters of this node, whatever its state is at the time. */
+/** Creates a renderer that always reads the node's current components. */
 export const lettersOf = ({ env, options, parts }: Foundation): Letters =>
   new Letters({
     cluster: options.genesis.clusterId,
@@ -132,7 +132,7 @@ export const lettersOf = ({ env, options, parts }: Foundation): Letters =>
     contact: options.notices?.contact ?? undefined,
   });
 
-/** Only what a person wrote to subscribers: other bodies are not for them. */
+/** The hash of a text that a person wrote to subscribers, or null. Other bodies are not meant for subscribers. */
 function wordsOf(behind: CborMap | null): Uint8Array | null {
   return recordAs('noticeOrder', behind)?.details ?? null;
 }

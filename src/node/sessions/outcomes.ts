@@ -12,14 +12,14 @@ export interface OutcomeSource {
   /** The audit as it stands now. */
   readonly current: (audit: Audit) => Audit | undefined;
   readonly publishedSize: () => number;
-  /** Somebody waits for a checkpoint that covers the records of now. */
+  /** Requests a checkpoint that covers all current records. */
   readonly wanted: () => void;
   /** Receipt bundle for an issued audit; null when it cannot be made (damaged storage: recorded elsewhere). */
   readonly receipt: (audit: Audit, done: (receipt: Uint8Array | null) => void) => void;
 }
 
 interface Waiting {
-  /** As it stood when it was last looked at: others of the device may have taken its place in the state since. */
+  /** The audit as last seen: newer audits of the device may have replaced it in the state since. */
   audit: Audit;
   readonly request: number;
   readonly done: (outcome: OutcomeMessage) => void;
@@ -36,9 +36,9 @@ export class Outcomes {
   }
 
   /**
-   * Answers when the outcome is final. An audit that another node is still working on is answered at once as pending:
-   * that node may be gone, and the client does better to ask for a new audit here. Nor may it still see to the publication of what it
-   * has certified, so this node does. Returns the cancellation.
+   * Calls `done` when the outcome is final. An audit that another node is still working on is answered at once as pending: that node may be
+   * gone, and the client had better ask for a new audit here. For the same reason, this node requests the publication of what another node
+   * has certified. Returns a function that cancels the wait.
    */
   tell(audit: Audit, request: number, done: (outcome: OutcomeMessage) => void): () => void {
     const current = this.#source.current(audit) ?? audit;
@@ -53,12 +53,12 @@ export class Outcomes {
     return () => this.#waiting.delete(waiting);
   }
 
-  /** Something was applied or published: whoever waited for it is answered. */
+  /** Called when something was applied or published: answers the clients that waited for it. */
   advance(): void {
     for (const waiting of this.#waiting) this.#answer(waiting);
   }
 
-  /** Unless it is too early. */
+  /** Does nothing until the outcome is final and, for a certificate, published. */
   #answer(waiting: Waiting): void {
     const current = this.#source.current(waiting.audit) ?? waiting.audit;
     waiting.audit = current;

@@ -1,6 +1,6 @@
 /**
- * The measurements that this process made itself. The log says who measured, but not who put that into the log:
- * with the keys of another node, somebody could otherwise have this one confirm and sign what it never measured.
+ * The measurements that this process made itself. The log says who measured, but not who proposed the entry: an attacker with the keys of
+ * another node could otherwise make this node confirm and sign what it never measured.
  */
 
 import { encodeCommand } from '../../authority/commands/commands.js';
@@ -10,7 +10,7 @@ import { NS_PER_S } from '../../time/types.js';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 
-/** What was never applied is forgotten after this. */
+/** A measurement that was never applied is forgotten after this long. */
 const REMEMBERED = (24n * 3600n * NS_PER_S) as DurNs;
 const FORGET_EVERY = 1024;
 
@@ -48,6 +48,6 @@ export class OwnMeasurements {
 
 const none = new Uint8Array(16);
 
-/** Of everything that was said of it, as apply reads it back. */
+/** The hash of all facts of a measurement, in the encoding that apply reads. */
 const fingerprint = (facts: MeasurementFacts): string =>
   hexOf(sha256(encodeCommand('', none, { kind: 'measure', facts })));

@@ -1,6 +1,6 @@
 /**
- * Notices that go to a client with its session. Each is sent once in a session, in the order of their numbers, and again in the next one
- * until a device of the subscriber has acknowledged it.
+ * Delivers notices to a client over its session. Each is sent once per session, in the order of their numbers, and again in the next
+ * session until a device of the subscriber has acknowledged it.
  */
 
 import type { Authority } from '../../authority/api.js';
@@ -11,10 +11,10 @@ import type { Environment } from '../environment.js';
 import type { Letters } from './notice-renderer.js';
 import type { Testimony } from '../proposing/node-commands.js';
 
-/** What concerns everybody is told to thousands of clients within this time, and not all at once. */
+/** A notice to all subscribers is spread over this time, so that thousands of clients do not get it at once. */
 const SPREAD_MS = 20_000;
 
-/** What it needs of its node. */
+/** What the delivery of notices needs of its node. */
 export interface NoticesNode {
   readonly env: Pick<Environment, 'random' | 'timers' | 'verifier'>;
   readonly cluster: string;
@@ -29,11 +29,11 @@ export class SessionNotices {
   readonly #spki: Uint8Array;
   readonly #send: (message: SessionResponse) => void;
   #cancel: (() => void) | null = null;
-  /** Leaf of the last one that was sent here. */
+  /** The leaf of the last notice that was sent in this session. */
   #sent = -1;
   #isWriting = false;
   #isAcknowledging = false;
-  /** The newest one that came while another was under way. */
+  /** The newest acknowledgement that arrived while another one was being committed. */
   #nextToAcknowledge: SignedNotice | null = null;
   #isClosed = false;
 
@@ -44,7 +44,7 @@ export class SessionNotices {
     this.#send = send;
   }
 
-  /** There is a new notice. @param subscribers null: for everybody */
+  /** Called for each new notice. @param subscribers its addressees; null for all subscribers */
   noticed(subscribers: readonly string[] | null): void {
     if (subscribers === null) this.#lookLater();
     else if (subscribers.includes(this.#subscriber ?? '')) this.look();
@@ -71,7 +71,7 @@ export class SessionNotices {
     );
   }
 
-  /** One at a time goes through consensus: each stands for all before it. */
+  /** Only one acknowledgement at a time is proposed: each also covers all earlier notices. */
   acknowledged(said: SignedNotice): void {
     const { env, cluster, authority, testimony } = this.#node;
     const { devices = [] } = this.#subscriber === undefined ? {} : authority.mailbox(this.#subscriber);

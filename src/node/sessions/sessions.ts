@@ -1,6 +1,6 @@
 /**
- * The sessions of clients with this node: opened for whom replicated state admits, given what a measurement needs of the
- * node, and ended together when the node stops serving.
+ * The client sessions of this node. It opens them for callers that the replicated state admits, gives them the components that a
+ * measurement needs, and ends them all when the node stops serving.
  */
 
 import type { AuthorityEvent } from '../../authority/api.js';

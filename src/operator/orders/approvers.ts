@@ -27,8 +27,8 @@ export const approvalsOf = async (connection: Connection): Promise<Approvals> =>
   );
 
 /**
- * Whether orders go on, whichever one of those who approve them is missing. Where everybody is needed, the loss of one key ends such
- * orders for good: it takes one of them to replace that key.
+ * Whether orders can still be approved if any one approver is missing. If everybody is needed, losing one key blocks such orders for good,
+ * because replacing the key takes such an order.
  */
 export const hasSpareApprover = (people: People, approvals: Approvals): boolean =>
   people

@@ -1,6 +1,6 @@
 /**
- * What the next change of the members waits for. The last one must be attested by a checkpoint first, and until then the newest checkpoint
- * still names the former members: after a recovery, nodes that must never run again.
+ * Explains what the next membership change waits for. A checkpoint must first attest the last change; until then the newest checkpoint
+ * names the former members, which after a recovery must never run again.
  */
 
 import { bestView, leads, type StatusAnswer, word } from '../answers.js';
@@ -8,10 +8,10 @@ import { bestView, leads, type StatusAnswer, word } from '../answers.js';
 /** States in which a clock serves time, and its node can sign the time of a checkpoint. */
 const serving: readonly unknown[] = ['synchronised', 'holdover'];
 
-/** @returns a sentence; null if the last change is attested, or if nobody can say */
+/** @returns the explanation; null if the last change is attested, or if no node can tell */
 export function awaitedAttestation(answers: readonly StatusAnswer[]): string | null {
   const view = bestView(answers);
-  // An addition that is not in force yet may be taken back.
+  // An addition that is not in force yet may still be withdrawn.
   if (view === undefined || view.membershipAttested || view.membershipPending) return null;
   const first = 'a checkpoint must attest the last change of the members before the next one';
   const members = view.nodes.filter(({ inForce }) => inForce);

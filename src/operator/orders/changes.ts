@@ -1,4 +1,4 @@
-/** What an order would change, each value before and after, for whoever is to approve it. */
+/** Lists the values that an order would change, before and after, for its approver. */
 
 import type { PolicyChange } from '../../authority/policy.js';
 import type { Approval } from '../../authority/model.js';
@@ -11,7 +11,7 @@ import { formatSpan } from '../time-text.js';
 
 export interface Change {
   readonly what: string;
-  /** Null: it is not there. */
+  /** Null if the value does not exist. */
   readonly from: string | null;
   readonly to: string | null;
 }

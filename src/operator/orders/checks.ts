@@ -1,6 +1,6 @@
 /**
- * What an order would stop. Its own command looks before somebody gives it; whoever approves it days later looks again, because then the
- * order is carried out, or is refused and gone.
+ * Checks what an order would stop. The order's own command does so first; an approver checks again, perhaps days later, because the
+ * approval either carries the order out or has it refused for good.
  */
 
 import type { Order } from '../../authority/orders/index.js';
@@ -12,9 +12,9 @@ import { leapOfNodes } from '../clocks.js';
 import { besideLists, leapChanges, stoppedBy } from './leap-checks.js';
 
 /**
- * @param file that belongs to the order; null if there is none, or nobody has it
- * @param isForced whoever approves it accepts that certificates stop
- * @returns consequences that do not forbid it
+ * @param file the order's attached file; null if there is none, or no node has it
+ * @param isForced true if the approver accepts that certificates stop
+ * @returns the consequences that do not forbid the order
  * @throws CliError
  */
 export async function consequencesOf(

@@ -46,7 +46,7 @@ function keyChange({ keys }: Client__Output, spki: Uint8Array, to: string): Chan
 
 const lengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'voidAfter'] as const;
 
-/** An exception that the order does not repeat ends, which is easily overlooked. */
+/** Also shows exceptions that end because the order does not repeat them, which is easily overlooked. */
 async function policyChanges(
   connection: Connection,
   { policy: now }: Client__Output,

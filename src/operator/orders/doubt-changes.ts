@@ -19,7 +19,7 @@ export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
   return amendment === null ? said : `${said}; ${amendment.kind} at ${formatUtc(amendment.time, leap)}`;
 }
 
-/** What an order about doubts would change, for whoever is to sign it. */
+/** What an order about doubts would change, shown to its signer. */
 export async function doubtChanges(
   connection: Connection,
   order: Order<'correctDoubt' | 'withdrawDoubt' | 'enterDoubts'>,

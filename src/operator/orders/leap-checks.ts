@@ -8,9 +8,9 @@ export const day = (posix: string | undefined): string =>
   posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
 
 /**
- * A node with another list than the approved one stops measuring and issuing at once.
- * @param mayStopAll the operator confirmed it
- * @throws CliError usage when no node has it: an older list cannot be approved again
+ * Lists the nodes that an approval would stop: a node with a different list stops measuring and issuing at once.
+ * @param mayStopAll true if the operator accepts that all nodes stop
+ * @throws CliError usage if no node has the list, because an older list cannot be approved again
  */
 export function stoppedBy(
   approved: string,
@@ -33,12 +33,12 @@ export function stoppedBy(
 }
 
 export const changes = { insert: 1, remove: -1, none: 0 } as const;
-/** By the number in an order. */
+/** The name of each change, by its number in an order. */
 export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
 
 /**
- * The consequences of an entry if the nodes' lists cover the same midnight.
- * @throws CliError usage for a past month that a list covers: the entry could not settle anything any more
+ * Compares an announcement with the nodes' lists that cover the same midnight, and returns the consequences.
+ * @throws CliError usage for a past month that a list covers, where the announcement could no longer settle anything
  */
 export function besideLists(
   midnight: bigint,

@@ -7,14 +7,14 @@ import { awaitedAttestation } from './attestation.js';
 import { CliError, exitCodes } from '../errors.js';
 import { bestView, leads, statusOfAll, type StatusAnswer } from '../answers.js';
 
-/** An election takes less, unless a majority is down. */
+/** An election takes less than this, unless a majority is down. */
 const ELECTION_MS = 5_000;
 const ASK_AGAIN_MS = 500;
 
 /**
- * Tells the consequences of an order before it is committed.
+ * Reports the consequences of a membership order before it is committed.
  * @param isForced undefined for a command that cannot be forced
- * @throws CliError if it would stop certificates and is not forced
+ * @throws CliError if the order would stop certificates and is not forced
  */
 export async function lookAhead(
   connection: Connection,
@@ -48,9 +48,9 @@ export async function lookAhead(
 }
 
 /**
- * The nodes' answers with that of the leader, who alone knows who is down. Followers may name one that has just died. If somebody leads
- * who is not among the endpoints or does not answer us, theirs are all that there is.
- * @throws CliError if nobody leads after some seconds
+ * Polls the nodes' status until the leader answers, because only it knows who is down; followers may name a leader that has just died. If
+ * the leader is not among the endpoints or stays silent, only the followers' answers are returned.
+ * @throws CliError if there is no leader after some seconds
  */
 async function ledAnswers(
   connection: Connection,

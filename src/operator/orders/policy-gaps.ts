@@ -1,4 +1,4 @@
-/** Finds what a policy would stop before it is signed: the cluster accepts every policy that is consistent in itself. */
+/** Checks what a policy would stop before it is signed. The cluster itself accepts every policy that is self-consistent. */
 
 import type { AuditPolicy } from '../../authority/model.js';
 import type { PolicyChange } from '../../authority/policy.js';
@@ -38,7 +38,7 @@ export async function requireHarmless(connected: Connected, { audit, taaStop }: 
 
 /**
  * The exceptions that a device keeps after a change of the cluster policy.
- * @param named its exceptions, also those that equal the cluster policy now; an older node does not name them
+ * @param named the keys of its exceptions, including those that now equal the cluster policy; an older node does not report them
  */
 const differences = (
   own: AuditPolicy,
@@ -52,8 +52,8 @@ const differences = (
   );
 
 /**
- * @param device null for one that is about to be registered
- * @param differs its exceptions; the rest follows the cluster policy
+ * @param device null for a device that is about to be registered
+ * @param differs the device's exceptions; the rest follows the cluster policy
  * @throws CliError usage
  */
 export async function requireHarmlessFor(
@@ -66,7 +66,7 @@ export async function requireHarmlessFor(
   const followed = client === null ? policy : auditPolicyFromProto('policy', client.policy);
   requireNoGaps(device ?? 'this TSA', policy, followed.interval);
   const offset = client === null ? null : offsetOf(client);
-  // Who is too far off already is not kept from a policy that asks for less.
+  // A device that is already beyond its limit may still get a looser limit.
   if (offset !== null && offset > policy.limit && policy.limit < followed.limit) {
     throw usageError(
       `limit: with ±${formatNs(policy.limit)}, ${device ?? ''} would not pass its next audit: by its last one it may be off by up to ±${formatNs(offset)}; give more than that, or have its clock corrected first (taactl client show)`,
@@ -82,17 +82,17 @@ const offsetOf = ({
 }: Pick<Client__Output, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
   word(lastVerdict) === 'pass' ? widest([-BigInt(lastLowNs), BigInt(lastHighNs)]) : null;
 
-/** How the cluster audits devices without exceptions. */
+/** The audit policy for devices without exceptions. */
 async function presentAudits({ connection }: Connected): Promise<AuditPolicy> {
   const { value } = await connection.call('GetPolicy', {});
   return auditPolicyFromProto('audit', value.audit);
 }
 
 /**
- * Each audit must come before the last one loses its effect. A lease of zero permits nothing, on purpose.
+ * Each audit must come before the previous one expires. A lease of zero permits nothing, on purpose.
  *
  * @param who the TSAs concerned, for the message
- * @param followed the interval that a connected TSA uses: it learns a new one only with its next session
+ * @param followed the interval that a connected TSA uses; it learns a new one only with its next session
  * @throws CliError usage
  */
 export function requireNoGaps(
@@ -139,7 +139,7 @@ export function requireClocksWithin(taaStop: DurNs, bounds: readonly bigint[]): 
 }
 
 /**
- * 500us mistyped for 500ms would close nearly every TSA at its next audit.
+ * Catches a mistake such as 500us for 500ms, which would stop nearly every TSA at its next audit.
  *
  * @param offsets the largest possible offsets from UTC(NICT) of the TSAs that passed their last audit
  * @throws CliError usage

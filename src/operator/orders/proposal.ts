@@ -1,6 +1,6 @@
 /**
- * An order that was given and needs more signatures, read from the log. A node could show something else than what waits, so nothing here
- * rests on its word: the proposer's signature is checked, and whoever approves signs the hash of the statement that was shown.
+ * Reads an order that waits for signatures from the log. A node could show a different order, so it is not trusted: the proposer's
+ * signature is verified, and an approver signs the hash of the statement that was shown.
  */
 
 import type { CborMap } from '../../base/cbor.js';
@@ -19,17 +19,17 @@ export interface Proposal {
   readonly signer: string;
   /** SHA-256 of the key that signed it. */
   readonly signerKey: string;
-  /** How many had to sign it when it was given. */
+  /** How many signatures the order needed when it was proposed. */
   readonly signatures: number;
   /** Cluster time until which it waits, TAI ns. */
   readonly until: bigint;
   readonly order: Order;
   readonly statement: Uint8Array;
-  /** Of the statement, as hexadecimal digits: others sign this. */
+  /** The statement's SHA-256 in hex, which approvers sign. */
   readonly sha256: string;
 }
 
-/** @throws CliError NOT_WAITING if the leaf is no proposal, SIGNATURE_INVALID if it is not of the person whom it names */
+/** @throws CliError NOT_WAITING if the leaf is not a proposal, SIGNATURE_INVALID if the named person did not sign it */
 export async function proposalAt(connection: Connection, leaf: number): Promise<Proposal> {
   const map = await recordAt(connection, leaf);
   if (commonOf(map).type !== 'orderProposed')
@@ -68,7 +68,7 @@ export async function proposalAt(connection: Connection, leaf: number): Promise<
   };
 }
 
-/** Every node is asked for the person's key: one alone could name the key of somebody else. */
+/** Asks every node for the signer's key, because a single node could return somebody else's. */
 async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise<string> {
   const answers = await connection.callAll('ListPeople', {});
   const keys = answers.flatMap((answer) =>
@@ -89,7 +89,10 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
   );
 }
 
-/** The file that belongs to an order; null if the nodes do not have it. @throws CliError if it is another one */
+/**
+ * Fetches an order's attached file; null if the nodes do not have it.
+ * @throws CliError if the file does not match its hash
+ */
 export async function attachedTo(connection: Connection, order: Order): Promise<Uint8Array | null> {
   const { detailsOf } = await import('../../authority/orders/index.js');
   const { LogReader } = await import('../log-reader.js');

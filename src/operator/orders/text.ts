@@ -1,4 +1,4 @@
-/** An order as text for whoever is to sign it: every field of its statement, and what its attached file says. */
+/** Shows an order to its signer: every field of its statement, and the contents of its attached file. */
 
 import type { Order } from '../../authority/orders/index.js';
 import { posixLabel } from '../../base/calendar.js';
@@ -26,11 +26,11 @@ const lengths = [
   'terminationNotice',
 ];
 const instants = ['expires', 'from', 'until', 'since', 'expected', 'reported', 'retired'];
-/** Where they are said of an entry of the register. */
+/** In an entry of the register, these fields are days instead of instants. */
 const days = ['from', 'until', 'due'];
 const entryFields = ['entries', 'change'];
 
-/** By path, the envelope included: nothing that is signed stays unseen. */
+/** All fields by path, including the envelope, so that nothing is signed unseen. */
 export function statementFields(statement: Uint8Array): Fields {
   const fields = fieldsIn(decode(statement), []);
   const ofOrder = fields.filter(([path]) => path[0] === 'body');
@@ -64,7 +64,7 @@ function numberText(value: number | bigint, path: readonly string[]): string {
   return name === 'midnight' ? posixLabel(Number(value)) : String(value);
 }
 
-/** Keys are told apart by their SHA-256, as `taactl person list` and `client show` name them. */
+/** Keys are shown by their SHA-256, as in `taactl person list` and `client show`. */
 function bytesText(bytes: Uint8Array): string {
   if (bytes.length <= 32) return hexOf(bytes);
   const certificate = certificateIn(bytes);
@@ -82,7 +82,7 @@ function certificateIn(bytes: Uint8Array): ReturnType<typeof parseCertificate> |
   }
 }
 
-/** What is in the file that belongs to an order. */
+/** Describes an order's attached file. */
 export async function fileFields(order: Order, file: Uint8Array): Promise<Fields> {
   const size = ['attached file', `${file.length} bytes, SHA-256 ${hexOf(sha256(file))}`] as const;
   if (order.command === 'approveLeapTable') {

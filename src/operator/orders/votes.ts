@@ -1,4 +1,4 @@
-/** What somebody sees of a waiting order, and what they sign to approve or end it: the same in a terminal and in the console. */
+/** Inspects a waiting order, and builds the orders that approve or end it. The command line and the console share this code. */
 
 import type { Order } from '../../authority/orders/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -39,7 +39,7 @@ export async function seen({ connection }: Connected, number: number): Promise<S
   };
 }
 
-/** `expires` only limited the submission of the order. Beside the time until which it waits, it would read as a second deadline. */
+/** `expires` only limited the submission of the order. Shown beside the approval deadline, it would read as a second deadline. */
 export const withoutExpiry = (statement: Fields): Fields => statement.filter(([name]) => name !== 'expires');
 
 export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields => [
@@ -49,7 +49,7 @@ export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields
   ...changes.map(({ what, from, to }) => [`CHANGE ${what}`, `${from ?? '-'} → ${to ?? '-'}`] as const),
 ];
 
-/** @throws CliError if it is not what the person has seen */
+/** @throws CliError if the digest is not that of the proposal */
 function requireSeen({ leaf, sha256 }: Proposal, digest: string): void {
   if (digest.toLowerCase() === sha256) return;
   throw new CliError(
@@ -61,13 +61,13 @@ function requireSeen({ leaf, sha256 }: Proposal, digest: string): void {
 
 interface Vote {
   readonly order: Order;
-  /** The order itself names the waiting one only by its hash. */
+  /** Describes the waiting order, which `order` names only by its hash. */
   readonly notes: Fields;
 }
 
 const digestOf = ({ sha256 }: Proposal): Uint8Array => new Uint8Array(Buffer.from(sha256, 'hex'));
 
-/** @throws CliError if it is another order than was seen, or one that would stop certificates; RpcError in a dry run that would be refused */
+/** @throws CliError if the hash does not match or the order would stop certificates; RpcError in a dry run that would be refused */
 export async function approvalOf(
   connected: Connected,
   warn: (text: string) => void,

@@ -7,7 +7,7 @@ import { utc } from '../time-text.js';
 export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
   Math.max(0, signatures - 1 - approvedBy.length);
 
-/** Unit: TAI ns. No deadline of a cluster that knew the time lies in 1970. */
+/** In TAI ns. A deadline before this was set while the cluster did not know the time. */
 const END_OF_1970 = 365n * 86_400_000_000_000n;
 
 /** The deadline counts from the cluster time, which is zero until the first clock has synchronised. */

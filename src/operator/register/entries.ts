@@ -1,4 +1,4 @@
-/** Entries of the register as a node gives them: as the pure functions of src/register know them, with their texts. */
+/** Fetches entries of the register from a node, and converts them to the types of src/register, with their texts. */
 
 import { drillDaysIn, type DrillDays } from '../../register/drills.js';
 import { type Entry, outcomes, readers } from '../../register/entry.js';
@@ -13,10 +13,10 @@ export interface KnownEntry extends Entry {
   readonly title: string;
   readonly people: string;
   readonly note: string;
-  /** Names of its documents, in their order; empty for one that is not known. */
+  /** The names of the entry's documents, in order; empty for an unknown name. */
   readonly files: readonly string[];
   readonly erased: readonly boolean[];
-  /** In bytes; 0 for one that the node does not have, or if its program is too old to say. */
+  /** The documents' sizes in bytes; 0 if the node lacks the document, or its program is too old to report sizes. */
   readonly sizes: readonly number[];
   readonly textsMissing: boolean;
 }
@@ -29,7 +29,7 @@ const orNull = <T extends string | number>(value: T): T | null =>
 const numberOrNull = (value: string): number | null => (value === '0' ? null : Number(value));
 const instantOrNull = (value: string): bigint | null => (value === '0' ? null : BigInt(value));
 
-/** @throws CliError for what a later program wrote */
+/** @throws CliError for an entry that only a newer program understands */
 function known(entry: RegisterEntry__Output): KnownEntry {
   const kind = entryKindNames.find((name) => name === entry.kind);
   const reader = readers.find((name) => name === entry.readers);
@@ -74,7 +74,7 @@ export async function entriesOf({ connection }: Connected): Promise<readonly Kno
   return entriesIn(connection);
 }
 
-/** Of the node that is asked first. */
+/** Fetches all entries from the connection's preferred node. */
 export async function entriesIn(
   connection: Connected['connection'],
   wish: { readonly withoutTexts?: boolean } = {},
@@ -89,7 +89,7 @@ export async function entriesIn(
 }
 
 /**
- * Before its texts are written anew: those that this node still lacks come from another one, or they would be replaced by nothing.
+ * Fetches texts that this node still lacks from another node. Call it before rewriting the texts, or they would be replaced by empty ones.
  * @throws RpcError while no node has them, unless they were erased
  */
 export async function withTexts({ connection }: Connected, entry: KnownEntry): Promise<KnownEntry> {
@@ -108,7 +108,7 @@ export async function withTexts({ connection }: Connected, entry: KnownEntry): P
   };
 }
 
-/** What a new list of its documents can name: an order waits until a majority has each, and nobody has what was erased. */
+/** The documents that a new list may name. Erased ones are left out, because an order waits until a majority has each document. */
 export const keptDocuments = ({ documents, files, erased }: KnownEntry) =>
   documents.map((hash, n) => ({ hash, name: files[n] ?? '' })).filter((_, n) => erased[n] !== true);
 

@@ -8,21 +8,24 @@ import { usageError } from '../errors.js';
 
 // ---- documents -----------------------------------------------------------------------------------------------------
 
-/** Its contents are not kept: a list may name gigabytes. */
+/** A document on disk. Its contents are not kept in memory, because a list may name gigabytes. */
 export interface DocumentFile {
   readonly name: string;
   readonly hash: Uint8Array;
   /** Unit: bytes. */
   readonly size: number;
-  /** @throws NamedFileError, and CliError if it has changed since */
+  /** @throws NamedFileError, or CliError if the file has changed since it was first read */
   readonly readAgain: () => Document;
 }
 
-/** A Mac writes ガ as two characters, and then nobody finds it. Normalising the whole would also change the old kanji of names. */
+/**
+ * Composes combining marks: macOS writes ガ as two characters, which searches miss. Normalising the whole text would also change the old
+ * kanji in names.
+ */
 const composed = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
 
 /**
- * Apply cannot look into texts, and nodes take those that are too long for missing: title and all.
+ * Checks the lengths here: the state machine cannot see texts, and nodes treat overlong ones as missing, title included.
  * @throws CliError usage
  */
 export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {

@@ -1,4 +1,7 @@
-/** Sites, people and subscribers as somebody typed them, turned into the names that the cluster knows: nobody looks for a misspelt one. */
+/**
+ * Resolves typed names of sites, people and subscribers to those that the cluster knows. An entry under a misspelt name would never be
+ * found.
+ */
 
 import { ELSEWHERE, EVERYBODY, MAX_SITES, MAX_SUBSCRIBERS, NAME } from '../../register/entry.js';
 import { plain, type Fault } from '../../register/entry-list.js';
@@ -11,7 +14,7 @@ export interface Surrounding {
   readonly subscribers: readonly string[];
 }
 
-/** @param wish subscribers are only asked for when some were named: the list is long, and reading it goes on record */
+/** @param options ask for subscribers only if some were named: the list is long, and reading it is recorded */
 export async function surroundingOf(
   { connection }: Connected,
   wish = { subscribers: false },
@@ -25,14 +28,14 @@ export async function surroundingOf(
       ]
     : [];
   return {
-    // Also who is suspended: the cluster refuses that name, which would otherwise pass for that of an outsider.
+    // Include suspended people: the cluster refuses their names, which would otherwise pass for those of outsiders.
     people: people.map(({ name }) => name),
     sites: [...new Set(nodes.map(({ site }) => site))],
     subscribers: [...new Set(served.map(({ subscriber }) => subscriber))],
   };
 }
 
-/** The name itself, or the only one that differs from it in nothing but case and width of its letters. */
+/** The exact name, or the only one that differs just in the case and width of its letters. */
 function meant(typed: string, known: readonly string[]): string | undefined {
   if (known.includes(typed)) return typed;
   const alike = known.filter((name) => plain(name) === plain(typed));
@@ -47,7 +50,7 @@ function faultOfList(named: readonly string[], most: number): Fault | null {
     : { fault: `${JSON.stringify(odd)} is no name of ${NAME.min} to ${NAME.max} characters` };
 }
 
-/** @param isNew take also those at which no node stands yet */
+/** @param isNew also accept sites that have no node yet */
 export function sitesAs(
   named: readonly string[],
   { sites }: Surrounding,
@@ -61,7 +64,7 @@ export function sitesAs(
   };
 }
 
-/** A contract may come before the first device. An incident for somebody unknown would be told to nobody. */
+/** Only an incident needs known subscribers, or nobody would be notified. A contract may come before the first device. */
 export function subscribersAs(
   named: readonly string[],
   { subscribers }: Surrounding,

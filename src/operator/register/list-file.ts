@@ -1,4 +1,4 @@
-/** The rows of a list of entries, from a table or from YAML. Nothing that stands in it is passed over in silence. */
+/** Reads the rows of a list of entries from a table or from YAML. No content is silently ignored. */
 
 import { textOf } from '../../files/named-file.js';
 import { readTable, TableError, type TableRow } from '../../files/written-table.js';
@@ -55,7 +55,7 @@ function rowsOfTable(file: string, rows: readonly TableRow[]): readonly Row[] {
   }));
 }
 
-/** Null: an empty column without a name. */
+/** Null for an empty column without a name. */
 function columnOf(
   file: string,
   line: number,
@@ -94,13 +94,13 @@ function rowsOfYaml(file: string, text: string): readonly Row[] {
   });
 }
 
-/** A list in YAML is what stands on lines of its own in a cell. */
+/** A YAML list becomes a cell with one item on each line. */
 const cellOf = (value: unknown): string => {
   if (Array.isArray(value)) return value.map(cellOf).join('\n');
   return typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
 };
 
-/** Several columns of these add up. */
+/** Columns that may occur several times; their cells are joined. */
 const repeatable: readonly Column[] = ['note', 'files', 'ignored'];
 
 function cellsOf(named: readonly (readonly [Column, string])[]): Cells {
@@ -109,7 +109,11 @@ function cellsOf(named: readonly (readonly [Column, string])[]): Cells {
   return cells;
 }
 
-/** Each other column once. @param names as they were written @throws CliError usage */
+/**
+ * Rejects a repeated column, unless it is repeatable.
+ * @param names the column names as they were written
+ * @throws CliError usage
+ */
 function requireOnce(file: string, line: number, names: readonly string[]): void {
   const first = new Map<Column, string>();
   for (const name of names) {

@@ -15,10 +15,10 @@ export interface Step {
   readonly what: string;
 }
 
-/** Far more than anybody takes; a node that answers nonsense does not keep the command for ever. */
+/** Far more steps than any entry has. The limit stops a node that answers nonsense from causing an endless loop. */
 const MOST = 1_000;
 
-/** Oldest first. */
+/** Splits a grid into slices of one call each, oldest first. */
 export async function stepsOf(
   connection: Connection,
   { opened, changed }: KnownEntry,
@@ -62,7 +62,7 @@ const verbs: Readonly<Record<string, string>> = {
   incident: 'began by itself',
 };
 
-/** What an order says in texts that only its hashes name, for whoever is to approve it. */
+/** Fetches the texts that an order names only by hash, for its approver to read. */
 export async function textsNamedBy(
   connection: Connection,
   order: Order,

@@ -1,4 +1,4 @@
-/** What a recovered cluster knows about its recovery, its people and its devices. */
+/** Collects what a recovered cluster knows about its recovery, its people and its devices. */
 
 import { pastRecords } from '../../auditor/evidence/past.js';
 import { orderIn } from '../../authority/orders/index.js';
@@ -26,18 +26,18 @@ import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../operator/device-lookup.js';
 import { commonOf, strictFieldsOf } from '../../authority/records/index.js';
 
-/** The first state machine version whose programs know holds. */
+/** The first state machine version whose programs support holds. */
 const HOLDS_SINCE = 7;
 const MAX_RECOVERIES = 256;
 
 export interface RecordedRecovery {
   readonly leaf: number;
   readonly survivor: string;
-  /** The records from then until `at` are lost. */
+  /** The records from this time until `at` are lost. */
   readonly lostFrom: TaiNs;
-  /** Before version 7: when the recovery was ordered. */
+  /** Before version 7, this is the time at which the recovery was ordered. */
   readonly at: TaiNs;
-  /** Null before version 7, under which numbers do not jump and apply knows no hold. */
+  /** Null before version 7, where audit numbers do not jump and the state machine has no holds. */
   readonly firstAudit: number | null;
 }
 
@@ -45,18 +45,18 @@ export interface DeviceFindings {
   readonly device: string;
   readonly name: string;
   readonly identity: string;
-  /** SHA-256 of the keys with which it may work. */
+  /** The SHA-256 of each key that the device may use. */
   readonly keys: readonly string[];
   readonly isHeld: boolean;
-  /** The reason of a stop that stands for another cause than the hold; null if there is none. */
+  /** The reason of a stop that is unrelated to the hold; null if there is none. */
   readonly stop: string | null;
-  /** Before version 7: the stop that precedes the release of its hold has been given. */
+  /** Before version 7: whether the stop order that precedes the release of the hold has been given. */
   readonly hasHoldStop: boolean;
-  /** What its SDK has said since the recovery. */
+  /** What the device's SDK has reported since the recovery. */
   readonly report: 'notHeard' | 'cannotReport' | 'noLostStop' | 'lostStop';
   readonly lostStop: { readonly order: string; readonly reason: string } | null;
   readonly lostAudits: LostAudits | null;
-  /** The leaf of the proposal to release it, while that waits for approval. */
+  /** The leaf index of a proposal to release the device that waits for approval; null if there is none. */
   readonly waitingRelease: string | null;
 }
 
@@ -66,7 +66,7 @@ export interface Findings {
   readonly needsSecondMember: boolean;
   /** Members whose programs do not enforce a hold. */
   readonly earlierPrograms: readonly string[];
-  /** Nodes that did not answer, so that what devices told them is missing. */
+  /** Nodes that did not answer, so that the devices' reports to them are missing. */
   readonly silentNodes: readonly string[];
   /** The incident for all subscribers; null if none was opened since the recovery. */
   readonly incident: number | null;
@@ -74,7 +74,7 @@ export interface Findings {
   readonly devices: readonly DeviceFindings[];
   /** Devices that lost receipts name, and whose registration is lost. */
   readonly unknownDevices: readonly string[];
-  /** Names the people and keys that work. Whoever releases a device repeats it. */
+  /** A short hash of the active people and keys, which must be quoted to release a device. */
   readonly confirmation: string;
 }
 
@@ -130,7 +130,7 @@ export async function findingsOf(connection: Connection, receipts: KeptReceipts 
   const confirmed = [
     recovery.at,
     ...people.map(({ name, role, spki }) => `${name} ${role} ${fingerprintOf(spki)}`),
-    // With the lost restrictions, so that a release cannot overlook them by leaving out the receipts.
+    // Include the lost restrictions, so that a release cannot skip them by leaving out the receipts.
     ...devices.map(
       ({ device, keys, lostAudits }) => `${device} ${keys.join()} ${lostAudits?.restrictions ?? 0}`,
     ),
@@ -164,7 +164,10 @@ function recoveryIn(leaf: number, record: CborMap): RecordedRecovery {
   };
 }
 
-/** Holds are taken from a node that is up to date and knows them. Devices report their stops to whichever node they reach. */
+/**
+ * Holds come from an up-to-date node that supports them. Stop reports come from all nodes, because a device reports to whichever it
+ * reaches.
+ */
 async function askNodes(connection: Connection) {
   const [statuses, lists] = await Promise.all([
     connection.callAll('GetStatus', {}),
@@ -233,10 +236,10 @@ async function waitingReleases(connection: Connection): Promise<ReadonlyMap<stri
 
 export const second = (time: TaiNs): string => utc(time).replace(/\.\d+/, '');
 
-/** Rounded outwards. */
+/** The lost period, rounded outwards to whole seconds. */
 export const lostPeriod = ({ recovery }: Findings): string =>
   `from ${second(recovery.lostFrom)} until ${second(taiNs(recovery.at + NS_PER_S - 1n))}`;
 
-/** Made of nothing that the device said: it is printed as part of a command. */
+/** Contains no text from the device, because it is printed as part of a shell command. */
 export const reasonToStopAgain = ({ lostStop }: DeviceFindings): string =>
   `lost stop order ${lostStop?.order ?? ''}, entered again after the recovery`;

@@ -1,5 +1,5 @@
 /**
- * What receipts that TSAs have kept say about the lost records. From version 6 on every measurement counts the stops, releases and
+ * Finds traces of the lost records in receipts that TSAs have kept. From version 6 on, every measurement counts the stops, releases and
  * refused keys of its device, so a receipt shows that some of those are lost, though not which.
  */
 
@@ -26,7 +26,7 @@ export interface LostAudits {
   readonly last: number;
   /** When the last of them was measured. */
   readonly lastAt: TaiNs;
-  /** How many stops, releases and refused keys they count beyond those in the log. */
+  /** How many more stops, releases and refused keys the receipts count than the log has. */
   readonly restrictions: number;
 }
 
@@ -36,7 +36,11 @@ interface LostAudit {
   readonly restrictions: number;
 }
 
-/** @param recoveries the leaves of the first and of the newest recovery @returns by device @throws CliError for a file that does not verify */
+/**
+ * @param recoveries the leaf indexes of the first and the newest recovery
+ * @returns the lost audits by device id
+ * @throws CliError for a file that does not verify
+ */
 export async function lostReceipts(
   log: LogReader,
   { paths, genesis }: KeptReceipts,
@@ -98,7 +102,7 @@ async function isInLog(
   { issuance: { leaf, index }, members = [] }: ReceiptBundle,
   firstRecovery: number,
 ): Promise<boolean> {
-  // All histories are the same up to their first recovery. Years of receipts need no call each.
+  // All histories agree up to their first recovery, so years of older receipts need no call each.
   if (index < firstRecovery && members.every(({ allowed }) => allowed === undefined)) return true;
   if (index >= size) return false;
   for await (const found of log.leaves(index, index + 1)) return equalBytes(found.leaf, leaf);

@@ -1,4 +1,4 @@
-/** Which devices a person means to release, and the orders that do it under each version of the state machine. */
+/** Plans and submits the orders that release held devices, under each version of the state machine. */
 
 import type { Order } from '../../authority/orders/index.js';
 import { activeStaff, MAX_RELEASED } from '../../authority/orders/release-held.js';
@@ -23,7 +23,7 @@ export interface Plan {
 
 /** @throws CliError usage */
 export function listedIn(file: string, { devices }: Findings): readonly DeviceFindings[] {
-  // Ids last, so that nobody's name stands for another device.
+  // Ids are added last, so that a device's name cannot shadow another's id.
   const byName = new Map(devices.flatMap((one) => [[one.name, one] as const, [one.identity, one] as const]));
   for (const one of devices) byName.set(one.device, one);
   try {
@@ -77,7 +77,9 @@ function holdReleases(
   }));
 }
 
-/** Before version 7 the only signed permission for a device is the release from a stop. The pair also shows verifiers the break. */
+/**
+ * Before version 7, the only signed permission for a device is the release from a stop. The pair of orders also shows verifiers the break.
+ */
 const stopsAndReleases = (released: readonly DeviceFindings[], reason: string): Order[] =>
   released.flatMap(({ device, hasHoldStop }) => [
     ...(hasHoldStop ? [] : [{ command: 'stopClient', device, reason: HOLD_REASON } as const]),

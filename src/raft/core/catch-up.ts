@@ -29,7 +29,7 @@ export class CatchUp {
     return this.#rounds;
   }
 
-  /** The last round was short enough. */
+  /** Whether the last round was shorter than an election timeout. */
   get caughtUp(): boolean {
     return this.#caughtUp;
   }
@@ -49,7 +49,7 @@ export class CatchUp {
     this.#advancedAt = now;
   }
 
-  /** @returns whether it is time to report that the learner stays behind: ten long rounds, or no progress for `patience` */
+  /** @returns whether it is time to report that the learner stays behind: ten long rounds, or no progress for `stallTimeout` */
   behind(now: Nanos, patience: Nanos): boolean {
     if (this.#unreported < ROUNDS_UNTIL_BEHIND && now - this.#advancedAt < patience) return false;
     this.#unreported = 0;

@@ -89,7 +89,7 @@ export function advanceApplied(state: CoreState): void {
   evict(state, state.applied);
 }
 
-/** The event loop has had a turn for everything else: goes on applying. */
+/** Continues applying after the event loop has had a turn for other work. */
 export function applyOn(state: CoreState): void {
   state.applyWaits = false;
   advanceApplied(state);

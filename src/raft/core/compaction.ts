@@ -34,12 +34,12 @@ export class Compaction {
   readonly #limits: CompactionLimits;
   /** Own ledger: everything up to here is in it, and on disk. */
   synced = logIndex(0);
-  /** Own ledger: every record since the birth is there and verified. */
+  /** Own ledger: every record since the bootstrap is stored and verified. */
   complete = false;
   floor = logIndex(0);
-  /** Up to here the host wants entries gone, however few they are. */
+  /** The host wants the entries up to here removed, however few they are. */
   unwanted = logIndex(0);
-  /** The store is trimming. */
+  /** True while the store is trimming. */
   running = false;
   #trimmedAt: Nanos;
   #heldUntil: Nanos = 0;
@@ -57,12 +57,12 @@ export class Compaction {
     ];
   }
 
-  /** What the floor may count on at this node: nothing while its ledger is incomplete. */
+  /** The index that this node contributes to the floor; 0 while its ledger is incomplete. */
   get position(): LogIndex {
     return this.complete ? this.synced : logIndex(0);
   }
 
-  /** A peer that can be reached needs a snapshot. */
+  /** Delays trimming, because a reachable peer needs a snapshot. */
   hold(now: Nanos, electionMax: Nanos): void {
     this.#heldUntil = now + HELD_ELECTIONS * electionMax;
   }
@@ -102,7 +102,7 @@ export class Compaction {
     if (first > 0) this.#marks = this.#marks.slice(first);
   }
 
-  /** The last entry before those that stay. */
+  /** The last entry before the trailing entries, which are kept. */
   #trailFrom(last: LogIndex): number {
     const beyond = this.#marks.findLast(({ bytes }) => this.#bytes - bytes >= TRAILING_BYTES)?.index ?? 0;
     return Math.min(last - 1, Math.max(beyond, last - this.#limits.trailingEntries));
@@ -118,7 +118,7 @@ export class Compaction {
   }
 }
 
-/** Leader: what a majority of complete ledgers holds durably. Told with each heartbeat. */
+/** Leader: raises the floor to what a majority of complete ledgers holds durably. Each heartbeat carries it. */
 export function updateFloor(state: CoreState, leading: Leading): void {
   const { compaction, config, memberships } = state;
   const floor = quorumValue(memberships.members.sets, (id) =>
@@ -127,7 +127,7 @@ export function updateFloor(state: CoreState, leading: Leading): void {
   compaction.raiseFloor(logIndex(floor));
 }
 
-/** The host's ledger has moved on. */
+/** Handles a new durable position of the host's ledger. */
 export function onLedgerPosition(state: CoreState, synced: LogIndex, complete: boolean): void {
   const { compaction } = state;
   compaction.synced = synced;

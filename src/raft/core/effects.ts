@@ -47,11 +47,11 @@ export type Input =
       readonly from: LogIndex;
       readonly entries: readonly Entry[];
     }
-  /** The turn that `applyLater` asked for. */
+  /** The continuation that `applyLater` asked for. */
   | { readonly kind: 'applyOn' }
-  /** How far the host's ledger is durable, and whether it holds every record since the birth. */
+  /** How far the host's ledger is durable, and whether it holds every record since the bootstrap. */
   | { readonly kind: 'ledger'; readonly synced: LogIndex; readonly complete: boolean }
-  /** The front of the log up to here is to go as soon as it may. */
+  /** The log up to this entry is to be trimmed as soon as that is safe. */
   | { readonly kind: 'giveUp'; readonly to: LogIndex }
   /** The store has trimmed what `compact` named. */
   | { readonly kind: 'compacted' }

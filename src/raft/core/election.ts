@@ -1,16 +1,15 @@
 /**
  * Elections: pre-vote (thesis 9.6), then vote. Pre-vote and leader stickiness (thesis 4.2.3) are always on.
  *
- * Who campaigns: full voters. A witness too, but an election timeout later, because it may be the only one left that
- * holds the newest entries; then it brings a full voter up to date and hands over (./transfer.ts). Nobody else.
+ * Full voters campaign. A witness does too, but an election timeout later, because it may be the only node left that holds the newest
+ * entries; it then brings a full voter up to date and hands over (./transfer.ts). Learners never campaign.
  *
- * Birth of a cluster: until the incarnations of all voters are recorded in the log, an election needs the votes of
- * *all* of them. So the first leader has heard every voter, and records its incarnation. A member whose disk is
- * wiped afterwards is another participant: it can never complete a majority that lacks entries which its former self
- * helped to commit.
+ * Bootstrap: until the incarnations of all voters are recorded in the log, an election needs the votes of *all* of them. So the first
+ * leader has heard every voter, and records its incarnation. A member whose disk is wiped afterwards is a different participant: it can
+ * never complete a majority that lacks entries which it helped to commit before.
  *
- * Invariants: one vote per term, durable before it is sent; a candidate counts its own vote, and asks for others,
- * only once that vote is durable (pitfalls E1, E2); granting a *pre*-vote changes nothing at the grantor (E10).
+ * Invariants: one vote per term, durable before it is sent; a candidate counts its own vote, and asks for others, only once that vote is
+ * durable (pitfalls E1, E2); granting a *pre*-vote changes nothing at the grantor (E10).
  */
 
 import { term as asTerm, type Incarnation, type NodeId } from '../types.js';
@@ -32,8 +31,8 @@ import {
 } from './state.js';
 
 /**
- * While a node hears its leader, or a leader its quorum, it helps nobody to replace it: a node that cannot hear the
- * leader must not disturb those that can (pitfalls E5, E6).
+ * Leader stickiness: while a node hears its leader, or a leader its quorum, it grants no votes. A node that cannot hear the leader must not
+ * disturb those that can (pitfalls E5, E6).
  */
 export function sticksToLeader(state: CoreState): boolean {
   const { electionMin } = state.config;
@@ -43,9 +42,9 @@ export function sticksToLeader(state: CoreState): boolean {
 }
 
 /**
- * Voters only, but also one that its newest, still uncommitted membership no longer names
- * (thesis 4.2.2). It may be the only node that holds that entry, while the others, still in the
- * joint configuration, need its vote. As a leader it does not count itself, and hands over.
+ * Only voters campaign, including one that its newest, still uncommitted membership no longer names (thesis 4.2.2). It may be the only node
+ * that holds that entry, while the others, still in the joint configuration, need its vote. As a leader it does not count itself, and hands
+ * over.
  */
 export const canCampaign = ({ memberships, log, owed }: CoreState): boolean =>
   memberships.votes && (owed === null || reaches(log.end, owed));
@@ -144,7 +143,7 @@ function countPreVotes(state: CoreState): void {
   }
 }
 
-/** The prologue has settled terms: the request is of our term, and nothing here sticks to a leader. */
+/** `applyTermRules` has run: the request is of our term, and leader stickiness does not apply. */
 export function onVote(state: CoreState, from: NodeId, request: Vote): void {
   const free = state.vote === from || (state.vote === null && state.leader === null);
   const granted = free && lacksNothing(state, request);

@@ -90,7 +90,7 @@ function acknowledge(state: CoreState, leader: NodeId): void {
   const match = logIndex(Math.min(following.matched, durability.durable));
   following.ackDue = match < following.matched;
   following.acknowledged = match;
-  // It also asserts that this node is in this term, which a restart must not forget.
+  // The reply also asserts that this node is in this term, so it waits until the term is durable.
   send(state, leader, { kind: 'appendOk', term, match }, state.termSeq);
 }
 
@@ -98,7 +98,7 @@ function acknowledge(state: CoreState, leader: NodeId): void {
 export function followerPersisted(state: CoreState): void {
   const { role, leader, following, durability } = state;
   if (role !== 'follower' || leader === null || !following.ackDue) return;
-  // A write of something else completed: there is nothing new to tell.
+  // If an unrelated write completed, there is nothing new to acknowledge.
   const { durable } = durability;
   if (durable >= following.matched || durable > following.acknowledged) acknowledge(state, leader);
 }
@@ -117,9 +117,7 @@ export function onHeartbeat(state: CoreState, from: NodeId, heartbeat: Heartbeat
   compactIfDue(state);
 }
 
-/**
- * Also the answer to a deposed leader, which learns the newer term from it: then nothing is matched, and the round is 0.
- */
+/** Also answers a deposed leader, which learns the newer term from it. In that case `matched` and `round` are 0. */
 export function answerHeartbeat(state: CoreState, to: NodeId, matched: LogIndex, round: number): void {
   const { term, durability, compaction, ready, mayLead } = state;
   send(state, to, {

@@ -142,8 +142,8 @@ export function onHeartbeatReply(
 }
 
 /**
- * The peer cannot notice the loss itself, and must not help to elect a candidate that
- * lacks these entries either. Repeated, because a restart of the peer forgets it.
+ * Tells a peer that it has lost entries. It cannot notice that itself, and must not help to elect a candidate that also lacks them. The
+ * message is repeated, because the peer forgets it when it restarts.
  */
 function tellOfLoss(state: CoreState, peer: NodeId, lastIndex: LogIndex): void {
   const { log, term } = state;

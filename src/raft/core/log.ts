@@ -38,7 +38,7 @@ export class RaftLog {
   #base: LogBase;
   #last: number;
   #runs: TermRun[];
-  /** `#cache[#head]` is entry `#cacheFirst`; what lies before #head is spent. */
+  /** `#cache[#head]` is entry `#cacheFirst`; the slots before `#head` have been evicted. */
   #cache: (Entry | undefined)[] = [];
   #head = 0;
   #cacheFirst: number;
@@ -140,7 +140,7 @@ export class RaftLog {
     return low;
   }
 
-  /** The last entry. */
+  /** The position of the last entry. */
   get end(): LogPosition {
     return { index: this.lastIndex, term: this.lastTerm };
   }
@@ -165,7 +165,7 @@ export class RaftLog {
     return logIndex(candidate);
   }
 
-  /** Whether an entry may take its place in the log, behind one that stays: terms and cluster time never decrease. */
+  /** Whether an entry may follow its predecessor in the log: terms and cluster time never decrease. */
   admits({ index, term, time }: Entry): boolean {
     const before = this.#cache[this.#head + (index - 1 - this.#cacheFirst)];
     return term >= (this.termAt(index - 1) ?? 0) && time >= (before?.time ?? this.#base.time);
@@ -245,7 +245,7 @@ export class RaftLog {
       this.#head++;
       this.#cacheFirst++;
     }
-    // Amortised O(1): the spent front is cut off when it is the larger half.
+    // Amortised O(1): the evicted front is cut off when it is the larger half.
     if (this.#head > 1024 && this.#head * 2 > this.#cache.length) {
       this.#cache = this.#cache.slice(this.#head);
       this.#head = 0;

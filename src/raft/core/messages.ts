@@ -16,7 +16,7 @@ export interface PreVote {
 
 export interface PreVoteReply {
   readonly kind: 'preVoteReply';
-  /** Granted: the term asked about. Refused: the answerer's own term, which the asker adopts if it is newer. */
+  /** If granted, the requested term. If refused, the responder's own term, which the pre-candidate adopts if it is newer. */
   readonly term: Term;
   readonly granted: boolean;
 }
@@ -62,7 +62,7 @@ export interface AppendReject {
   readonly hintTerm: Term;
 }
 
-/** Liveness, apart from the appends so that it never waits behind them or behind a disk. */
+/** Shows liveness. It is separate from appends, so that it never waits behind them or behind a disk. */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly term: Term;
@@ -86,7 +86,7 @@ export interface HeartbeatReply {
   readonly durable: LogIndex;
   /** This node's copy is complete and verified and, if it is a voter, it could do a leader's work. */
   readonly ready: boolean;
-  /** It would lead if it were asked to. */
+  /** Whether the sender would lead if it were asked to. */
   readonly mayLead: boolean;
 }
 
@@ -133,11 +133,11 @@ export interface Forward {
 
 export interface ForwardReply {
   readonly kind: 'forwardReply';
-  /** Accepted: the term of the entries. */
+  /** If accepted, the term of the entries. */
   readonly term: Term;
   readonly request: number;
   readonly status: 'accepted' | 'notLeader' | 'overloaded';
-  /** Accepted: index of the batch's last entry, which may still be lost; else 0. */
+  /** If accepted, the index of the batch's last entry, which may still be lost; otherwise 0. */
   readonly index: LogIndex;
   readonly leader: NodeId | null;
 }
@@ -154,7 +154,7 @@ export interface ReadReply {
   readonly kind: 'readReply';
   readonly term: Term;
   readonly request: number;
-  /** Everything committed before the request was sent lies at or below; null: this node cannot say. */
+  /** Everything committed before the request was sent is at or below this index; null if the sender cannot confirm that. */
   readonly index: LogIndex | null;
 }
 

@@ -1,6 +1,4 @@
-/**
- * How a leader adds to its own log. Proposals, changes of the membership and the opening of a term all come this way.
- */
+/** Appends to the leader's own log. Proposals, membership changes and the opening of a term all use it. */
 
 import type { Entry } from '../types.js';
 import { companyGathers } from './pace.js';

@@ -1,10 +1,10 @@
 /**
- * Batches appends for voters that no commit waits for. A commit needs only the fastest majority. For the
- * other voters, entries are held back for a few milliseconds and sent together ("waiting for company"). Under
- * a steady stream of single records this spares them most of their syncs, and both sides most messages.
+ * Batches appends for voters that no commit waits for. A commit needs only the fastest majority. For the other voters, entries are held
+ * back for a few milliseconds and sent together. Under a steady stream of single records this spares them most of their syncs, and both
+ * sides most messages.
  *
- * Safety does not depend on it: the leader counts acknowledgements as always. If one of the fastest voters
- * fails, commits take those few milliseconds longer until the next review.
+ * Safety does not depend on it: the leader counts acknowledgements as always. If one of the fastest voters fails, commits take those few
+ * milliseconds longer until the next review.
  */
 
 import type { LogIndex, NodeId } from '../types.js';
@@ -16,15 +16,12 @@ import type { CoreState, Leading } from './state.js';
 /** Entries are held back for `electionMin` divided by this: 10 ms on a LAN. */
 const COMPANIES_A_TIMEOUT = 35;
 
-/**
- * Every so many reviews nobody is held back until the next one: otherwise
- * a slow disk or link that has become fast would never be noticed.
- */
+/** Every so many reviews, no peer is held back until the next one: otherwise a disk or link that has become fast would go unnoticed. */
 const LOOKS_UNTIL_COMPARISON = 16;
 
-/** What a leader remembers for this. */
+/** The leader's state for this batching. */
 export interface Pace {
-  /** When to review who is fast enough for commits to wait for. */
+  /** When to review which voters are the fastest. */
   lookAt: Nanos;
   looks: number;
   /** When the entries held back are sent; Infinity if there are none. */
@@ -40,7 +37,7 @@ export const newPace = ({ electionMax }: CoreConfig, now: Nanos, lastIndex: LogI
   leftUpTo: lastIndex,
 });
 
-/** The commit index moved: who had made all of it durable by then? */
+/** Called when the commit index moves: credits the peers that had already made it durable. */
 export function noteInTime(state: CoreState, leading: Leading): void {
   for (const peer of leading.progress.values()) if (peer.match >= state.commit) peer.inTime++;
 }
@@ -68,7 +65,7 @@ export function lookAtPace(state: CoreState, leading: Leading): void {
 
 function dispensable({ memberships }: CoreState, leading: Leading): readonly NodeId[] {
   const { members } = memberships;
-  // A witness leads only to bring another voter up to date, and a change of voters is no time for this.
+  // No batching during a change of voters, or under a witness, which leads only to bring another voter up to date.
   if (members.joint || members.standing !== 'voter') return [];
   const peers = members.voterPeers.flatMap((id) => leading.progress.get(id) ?? []);
   const quickest = peers.sort((a, b) => b.inTime - a.inTime);
@@ -77,7 +74,7 @@ function dispensable({ memberships }: CoreState, leading: Leading): readonly Nod
       // This node itself is one of the majority.
       .slice(majority(peers.length + 1) - 1)
       .map(({ id }) => id)
-      // Leadership is about to move there: keep it up to date.
+      // A voter of higher priority is about to take over: keep it up to date.
       .filter((id) => (members.voter(id)?.priority ?? 0) <= members.priority)
   );
 }

@@ -38,17 +38,14 @@ export class Progress {
   acknowledged = false;
   /** Up to here the peer's complete ledger holds everything durably. */
   synced = logIndex(0);
-  /**
-   * Entries are sent to it at once, because commits wait for it;
-   * and how often it was in time for a commit lately (./pace.ts).
-   */
+  /** Whether entries are sent to it without batching; and for how many recent commits it was in time (./pace.ts). */
   hurried = true;
   inTime = 0;
   /** The commit index that the peer was last told. */
   commitSent = 0;
   /** Since when it has been heard without a gap of an election timeout. */
   activeSince: Nanos;
-  /** What its last heartbeat reply said. */
+  /** The flags of its last heartbeat reply. */
   ready = false;
   mayLead = true;
   /** The newest heartbeat round that it answered. */
@@ -74,7 +71,7 @@ export class Progress {
   get match(): LogIndex {
     return logIndex(this.#match);
   }
-  /** What commit may count. */
+  /** The match index that counts towards a commit; 0 for a peer that has regressed. */
   get countedMatch(): LogIndex {
     return logIndex(this.regressed ? 0 : this.#match);
   }
@@ -82,7 +79,7 @@ export class Progress {
   get regressed(): boolean {
     return this.#lost !== null;
   }
-  /** What it had acknowledged then; null if it lost nothing. */
+  /** The index that the peer had acknowledged before it lost entries; null if it lost none. */
   get lost(): LogIndex | null {
     return this.#lost;
   }
@@ -90,7 +87,7 @@ export class Progress {
     return logIndex(this.#next);
   }
 
-  /** @returns whether `match` is news */
+  /** @returns whether `match` has advanced */
   acknowledge(match: LogIndex): boolean {
     this.acknowledged = true;
     while (this.#inflight[0] !== undefined && this.#inflight[0].end <= match) {
@@ -145,7 +142,7 @@ export class Progress {
     return lost;
   }
 
-  /** It was told to fetch a snapshot, because what it lacks is trimmed. Repeated like a lost probe. */
+  /** Notes that the peer was told to fetch a snapshot, because what it lacks is trimmed. This is repeated like a lost probe. */
   snapshotAsked(): void {
     if (this.#state === 'replicate') this.probeFrom(this.next);
     this.#probeSent = true;

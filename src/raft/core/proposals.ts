@@ -48,7 +48,7 @@ class Batch {
     this.#next = state.log.lastIndex + 1;
   }
 
-  /** @returns the index of the last one */
+  /** @returns the index of the last entry added */
   add(payloads: readonly Uint8Array[], bytes: number): LogIndex {
     const { term } = this.#state;
     for (const payload of payloads) {

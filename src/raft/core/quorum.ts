@@ -59,7 +59,7 @@ export function voteResult(sets: VoterSets, votes: ReadonlyMap<NodeId, boolean>)
   return result;
 }
 
-/** At the birth of a cluster: all must agree (see ./election.ts). */
+/** During bootstrap all voters must agree (see ./election.ts). */
 export function unanimousResult(sets: VoterSets, votes: ReadonlyMap<NodeId, boolean>): VoteResult {
   const answers = sets.flat().map((id) => votes.get(id));
   if (answers.includes(false)) return 'lost';

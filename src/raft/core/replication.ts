@@ -92,7 +92,7 @@ function sendAppend(
   send(state, peer.id, message);
 }
 
-/** The same place, and nothing was appended or committed since: the same object, encoded once, serves this peer. */
+/** Whether the last append can be reused for this peer: it starts at the same index, and nothing was appended or committed since. */
 function sameAppend(state: CoreState, message: Append, prevIndex: LogIndex): boolean {
   return (
     message.prevIndex === prevIndex &&

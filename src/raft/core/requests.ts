@@ -153,7 +153,7 @@ export class Requests {
     }
   }
 
-  /** This node leads `term` now: nothing of it has been decided yet. */
+  /** Called when this node becomes the leader of `term`, in which it has not decided any forwarded request yet. */
   lead(term: Term): void {
     // The previous leadership's decisions are forgotten from here on.
     if (this.#seenTerm > this.#forgottenTerm) this.#forgottenTerm = this.#seenTerm;
@@ -192,8 +192,8 @@ function forgetOldest(seen: Set<number>): void {
 function resultOf(one: Waiting, log: RaftLog, leader: NodeId | null): ProposeResult {
   const [first, last] = [log.termAt(one.first), log.termAt(one.index)];
   if (last === one.term) return { status: 'applied', index: logIndex(one.index) };
-  // A batch travels in pieces, so its front may have been committed although another leader's entry stands at the last
-  // index. What is trimmed already may have been its own.
+  // A batch travels in pieces, so its front may be committed although another leader's entry is at its last index. Entries that are already
+  // trimmed may also have belonged to the batch.
   const isDoubtful = first === one.term || first === undefined || last === undefined;
   return isDoubtful ? { status: 'unknown' } : { status: 'notLeader', leader };
 }

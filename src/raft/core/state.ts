@@ -43,17 +43,17 @@ export interface Following {
   /** An append was accepted whose durable extent has not been acknowledged. */
   ackDue: boolean;
   contactAt: Nanos;
-  /** The connection to the leader was lost: votes no longer stick to it. */
+  /** Whether the connection to the leader was lost, which ends leader stickiness. */
   suspected: boolean;
 }
 
-/** What only a leader has; made new at every election won. */
+/** The state that only a leader has; created at every election won. */
 export interface Leading {
   readonly progress: Map<NodeId, Progress>;
-  /** Index of the noop that opened the term: only from here on does counting commit (thesis 3.6.2). */
+  /** The index of the noop that opened the term. Only entries from here on are committed by counting (thesis 3.6.2). */
   readonly termStart: LogIndex;
   heartbeatAt: Nanos;
-  /** Of the last heartbeat. */
+  /** The round number of the last heartbeat. */
   round: number;
   /** The first round from here on is remembered; extra ones that reads start before it are not. */
   rememberAt: Nanos;
@@ -110,9 +110,9 @@ export interface CoreState {
   commit: LogIndex;
   /** Highest index handed to apply. */
   applied: LogIndex;
-  /** Applying waits for a disk read or for a later turn. */
+  /** Whether applying waits for a disk read or for a later turn of the event loop. */
   applyWaits: boolean;
-  /** The last persist that carried a term or vote: what depends on those waits for it. */
+  /** The last persist that carried a term or vote. Messages that depend on them wait for it. */
   termSeq: PersistSeq;
   electionAt: Nanos;
   mayLead: boolean;
@@ -120,20 +120,20 @@ export interface CoreState {
   following: Following;
   /** A leader said that this node had acknowledged entries up to here and has lost some of them (pitfall L12). */
   owed: LogPosition | null;
-  /** Since its start this node has added entries to its log. */
+  /** Whether this node has appended entries since its start. */
   hasGrown: boolean;
   leading: Leading | null;
   transfer: Transfer | null;
   change: Change | null;
   /** Answers of the running (pre-)election, by voter. */
   votes: Map<NodeId, boolean>;
-  /** The incarnations that gave them. */
+  /** The incarnation with which each voter answered. */
   votedAs: Map<NodeId, Incarnation>;
   /** Effects of the running step. */
   out: Effect[];
 }
 
-/** What is found on disk, and where the state machine stands. */
+/** What the core starts from: the log as found on disk, and the position of the state machine. */
 export interface CoreImage extends LogOutline {
   readonly hardState: HardState;
   readonly lastEntry: Entry | null;
@@ -196,7 +196,7 @@ export function newFollowing(now: Nanos): Following {
   return { matched: logIndex(0), acknowledged: logIndex(0), ackDue: false, contactAt: now, suspected: false };
 }
 
-/** @param after the persist that must have completed before; 0 for what asserts nothing durable */
+/** @param after the persist that must complete first; 0 for a message that asserts nothing durable */
 export function send(state: CoreState, to: NodeId, message: Message, after: PersistSeq = 0): void {
   state.out.push({ kind: 'send', to, message, after });
 }
@@ -241,7 +241,7 @@ export function persistEntries(
 
 const hardStateOf = ({ term, vote }: CoreState, commit: LogIndex): HardState => ({ term, vote, commit });
 
-/** A write that has waited for an election timeout: this node could neither lead nor vote. */
+/** Whether a write has been outstanding for an election timeout, so that this node could neither lead nor vote. */
 export function diskStalled(state: CoreState): boolean {
   const since = state.durability.waitingSince;
   return since !== null && state.now - since >= state.config.electionMax;
@@ -312,7 +312,7 @@ export function adoptTerm(state: CoreState, newer: Term): boolean {
   return next === newer;
 }
 
-/** The leader of this term was heard: the election timer starts again and votes stick to it. */
+/** Called when the leader of this term is heard: restarts the election timer and renews leader stickiness. */
 export function noteLeader(state: CoreState, leader: NodeId): void {
   assert(state.role !== 'leader', 'a term has one leader');
   assert(state.leader === null || state.leader === leader, 'a follower hears one leader a term');

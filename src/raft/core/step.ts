@@ -171,7 +171,7 @@ function onTransferRequest(state: CoreState, request: number, target: NodeId | n
   }
 }
 
-/** What follows from a changed role, whichever way it changed. */
+/** Handles the consequences of any change of role, term or leader. */
 function settle(state: CoreState, role: Role, term: Term, leader: NodeId | null): void {
   settleTransfer(state);
   settleChange(state);
@@ -205,7 +205,7 @@ function onPersisted(state: CoreState, seq: number): void {
   advanceApplied(state);
 }
 
-/** A hint, never a proof: the timer is shortened, and pre-vote asks whether the others lost the leader too. */
+/** A lost connection is only a hint: the timer is shortened, and pre-vote asks whether the others lost the leader too. */
 function onPeerLost(state: CoreState, peer: NodeId): void {
   if (state.role !== 'follower' || state.leader !== peer) return;
   state.following.suspected = true;
@@ -230,7 +230,7 @@ function prologue(state: CoreState, from: NodeId, message: Message): boolean {
       if (message.term > state.term && !message.transfer && sticksToLeader(state)) return false;
       break;
     case 'forwardReply':
-      // It tells the fate of a request, which holds in any later term.
+      // The reply reports the result of a request, which holds in any later term.
       if (message.term > state.term) adoptTerm(state, message.term);
       return true;
     case 'readReply':

@@ -12,12 +12,9 @@ import type { CoreConfig, Nanos } from './config.js';
 import type { Progress } from './progress.js';
 import { becomeFollower, send, type CoreState, type Leading } from './state.js';
 
-/**
- * Unit: `electionMax`. How long a leader must have led, and a
- * better one must have been heard, before it hands over by itself.
- */
+/** How long a leader must have led, and a preferred voter been heard, before an automatic transfer. Unit: `electionMax`. */
 const SUCCESSION_AFTER = 20;
-/** … and after an attempt. */
+/** The pause after an attempted automatic transfer. Unit: `electionMax`. */
 const SUCCESSION_AGAIN_AFTER = 100;
 
 export const firstSuccession = ({ electionMax }: CoreConfig, now: Nanos): Nanos =>
@@ -37,7 +34,7 @@ export function leaveOffice(state: CoreState, leading: Leading): boolean {
   return false;
 }
 
-/** @param target null for the best there is */
+/** @param target null to choose the best successor */
 export function startTransfer(
   state: CoreState,
   leading: Leading,
@@ -68,7 +65,7 @@ export function startTransfer(
   continueTransfer(state, successor);
 }
 
-/** A voter of the membership to come that is heard, would lead, and has lost nothing. */
+/** Whether the peer is a voter of the incoming membership, is heard, is willing to lead, and has lost no entries. */
 function canSucceed(state: CoreState, peer: Progress): boolean {
   const { members } = state.memberships;
   const voter = members.membership.voters.some((one) => one.id === peer.id);
@@ -147,7 +144,7 @@ export function continueTransfer(state: CoreState, peer: Progress): void {
   timeoutNow(state, peer.id);
 }
 
-/** For a leader that cannot even wait: its disk has stalled. */
+/** Hands over without bringing the successor up to date, for a leader whose disk has stalled. */
 export function handOverAtOnce(state: CoreState, leading: Leading): void {
   const successor = bestSuccessor(state, leading, state.commit);
   if (successor !== null) timeoutNow(state, successor.id);
@@ -157,7 +154,7 @@ function timeoutNow(state: CoreState, target: NodeId): void {
   send(state, target, { kind: 'timeoutNow', term: state.term });
 }
 
-/** At the end of each step: has another node taken over, or is it too late? */
+/** At the end of each step: finishes the transfer if another node has taken over, or if its deadline has passed. */
 export function settleTransfer(state: CoreState): void {
   const { transfer } = state;
   if (transfer === null) return;

@@ -1,11 +1,11 @@
 import { rowsOf, type AuditFact, type AuditRow } from '../../history/audit-row.js';
 
 /**
- * Puts the audits of one device together from the log, where an audit ends some records after its measurement, and often after the
- * measurement of the next one. Rows come out in the order of their numbers, as soon as none before them waits for its end.
+ * Assembles one device's audits from the log, where an audit's outcome follows its measurement, often after the next measurement. Rows are
+ * emitted in sequence order, as soon as no earlier audit is still waiting for its outcome.
  */
 export class AuditQueue {
-  /** In the order of their numbers; a Map keeps it. */
+  /** In sequence order, which a Map preserves. */
   readonly #rows = new Map<number, AuditRow>();
   readonly #done: (row: AuditRow) => void;
 
@@ -32,7 +32,7 @@ export class AuditQueue {
     return this.#rows.size === 0;
   }
 
-  /** The log has ended: what waits now has no end in it. */
+  /** Called at the end of the log; emits the remaining audits, including those without an outcome. */
   finish(): void {
     for (const row of this.#rows.values()) this.#done(row);
     this.#rows.clear();

@@ -1,6 +1,6 @@
 /**
- * What a report needs besides the clocks and the audits of its month, from the beginning of the log on: policies, devices, sites, concerns,
- * later corrections, notes and earlier reports. These records are few, so that a log with an index by type is read in moments.
+ * Collects what a report needs besides its month's clocks and audits: policies, devices, sites, concerns, later corrections, notes and
+ * earlier reports. They are read from the start of the log, but are few, so this is fast with an index by type.
  */
 
 import type { CborMap } from '../../base/cbor.js';
@@ -38,7 +38,7 @@ const ownTypes = [
   'report',
 ] as const;
 
-/** The types of records that `Circumstances` reads, whenever they were made. */
+/** The record types that `ReportContext` reads from the whole log. */
 export const circumstantialTypes: readonly string[] = [...new Set([...ownTypes, ...concernRecordTypes])];
 
 interface PolicySince {
@@ -52,9 +52,9 @@ export interface EarlierReport {
   readonly number: number;
   readonly leaf: number;
   readonly hash: Uint8Array;
-  /** Hash of what it says, see `contentHash`. */
+  /** The hash of the report's content; see `contentHash`. */
   readonly says: Uint8Array;
-  /** It was derived from so many leaves. */
+  /** The number of leaves from which the report was derived. */
   readonly size: number;
   readonly version: ReportVersion;
 }
@@ -62,7 +62,7 @@ export interface EarlierReport {
 export interface NoteOnRecord {
   readonly leaf: number;
   readonly recorded: TaiNs;
-  /** Empty: for everybody. */
+  /** Empty if the note is for all subscribers. */
   readonly subscriber: string;
   readonly details: Uint8Array;
 }
@@ -84,7 +84,10 @@ export class Circumstances {
     this.month = month;
   }
 
-  /** Leaves in the order of the log. @throws CborError for a record that cannot be read */
+  /**
+   * Records must be added in log order.
+   * @throws CborError for an unreadable record
+   */
   add(leaf: number, record: CborMap): void {
     const stated = commonOf(record).type;
     const type = ownTypes.find((known) => known === stated);
@@ -152,12 +155,12 @@ export class Circumstances {
     });
   }
 
-  /** The format of a report that is derived from so many leaves. */
+  /** The format version of a report derived from a log of `size` leaves. */
   versionAt(size: number): ReportVersion {
     return reportVersionFor(this.#versions.findLast(({ leaf }) => leaf < size)?.version ?? 0);
   }
 
-  /** Those that were registered before the month was over. */
+  /** The subscriber's devices that were registered at some time during the period. */
   devicesOf(subscriber: string, { from, to }: Span): readonly DeviceOnRecord[] {
     const isOfPeriod = ({ registered, removed }: DeviceOnRecord): boolean =>
       registered < to && (removed === null || removed > from);
@@ -172,14 +175,14 @@ export class Circumstances {
     return this.#earlier.get(subscriber) ?? null;
   }
 
-  /** As it was at the end of the month. */
+  /** The time source named by the policy at the end of the month. */
   sourceAt({ to }: Span): ReportContent['source'] {
     const last = this.#policies.findLast(({ since }) => since < to) ?? this.#policies[0];
     const { sourceName: name = '', sourceOid: oid = '', policyOid = '' } = last?.policy ?? {};
     return { name, oid, policyOid };
   }
 
-  /** How a device was judged during the period; without one, how the cluster judges. */
+  /** The audit standards that applied to a device during the period, or the cluster's if no device is given. */
   standards(period: Span, device?: DeviceOnRecord): readonly Standard[] {
     const changes = [...this.#policies, ...(device?.overrides ?? [])].map(({ since }) => since);
     const times = [...new Set(changes)].sort((a, b) => (a < b ? -1 : 1)).filter((since) => since < period.to);
@@ -206,7 +209,7 @@ export class Circumstances {
   }
 
   corrections(): readonly Correction[] {
-    // What was imported again counts as it was imported last.
+    // If a correction was imported more than once, the last import counts.
     const newest = new Map<string, Correction>();
     for (const correction of this.#corrections) {
       const { what, node, from, to } = correction;

@@ -5,7 +5,10 @@ import { durNs, NS_PER_S } from '../../time/types.js';
 import { dayOf } from './device-month.js';
 import type { ClockReport, Extent, Span } from './format.js';
 
-/** By site and node. @param sums those of other times do no harm */
+/**
+ * Returns one report per node, sorted by site and node.
+ * @param sums those outside the period are ignored
+ */
 export function clocksOfMonth(
   sums: readonly ClockSum[],
   period: Span,

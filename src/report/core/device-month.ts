@@ -1,4 +1,4 @@
-/** The result of one device: its audits of a month in the order of their numbers, summed up as they pass by. */
+/** Accumulates one device's monthly results from its audits, which arrive in sequence order. */
 
 import { type AuditRow, instantOf, reasonOf, resultOf, type AuditResult } from '../../history/audit-row.js';
 import { durNs, taiNs, type TaiNs, DAY, type DurNs } from '../../time/types.js';
@@ -16,7 +16,7 @@ import type {
 } from './format.js';
 import { addSpan, within, without, type Spans } from './spans.js';
 
-/** Lowest, mean and highest of many differences. Whole nanoseconds: the same on every machine. */
+/** Accumulates the lowest, mean and highest of many differences, in whole nanoseconds so that every machine gets the same result. */
 class Extents {
   #count = 0n;
   #sum = 0n;
@@ -38,10 +38,10 @@ class Extents {
   }
 }
 
-/** So many failures and gaps are listed of a device; the rest is counted. A clock on the edge of its limit fails every other minute. */
+/** The most failures and gaps listed per device; the rest are only counted. A clock near its limit may fail every other minute. */
 const MAX_LISTED = 1_000;
 
-/** An instant of the period: 1 … 31. A leap second belongs to the last day. */
+/** The day of the month (1 … 31) of an instant. A leap second belongs to the last day. */
 export const dayOf = (at: TaiNs, { from, to }: Span): number => {
   const days = Math.round(Number(to - from) / Number(DAY));
   return Math.min(days, Number((at - from) / DAY) + 1);
@@ -87,7 +87,7 @@ export class DeviceMonth {
   readonly #version: ReportVersion;
   readonly #doubts: readonly Doubt[];
 
-  /** @param standards by which it was ever judged */
+  /** @param standards all the standards that ever applied to the device */
   constructor(
     device: DeviceOnRecord,
     period: Span,
@@ -101,7 +101,7 @@ export class DeviceMonth {
     this.#standards = standards;
   }
 
-  /** Also of audits before the period, whose certificates may reach into it. */
+  /** Also takes audits from before the period, whose certificates may still be valid in it. */
   add(row: AuditRow): void {
     const at = instantOf(row);
     const isIssued = row.end?.kind === 'certified';
@@ -121,7 +121,7 @@ export class DeviceMonth {
     return doubtsAbout(this.#doubts, { device, certificates: [{ node, measured }] }).length > 0;
   }
 
-  /** A stop ends what was certified before it: only a new audit permits the device to go on. */
+  /** Adds a certificate's validity span. A stop ends it early, because only a new audit lets the device resume. */
   #certify(from: TaiNs, recorded: TaiNs): void {
     const standard = this.#standards.findLast(({ since }) => since <= recorded);
     const until = taiNs(from + (standard?.certificateLife ?? 0n));
@@ -164,7 +164,7 @@ export class DeviceMonth {
     if (row.found !== null) current.extents.add(row.found.low, row.found.high);
   }
 
-  /** @param standards only if it was judged otherwise than the others */
+  /** @param standards the device's own standards; empty if it follows the cluster's */
   report(standards: readonly Standard[]): DeviceReport {
     const { device, registered, removed } = this.#device;
     const gaps = this.#gaps();

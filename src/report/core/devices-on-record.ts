@@ -1,4 +1,4 @@
-/** What the log says of a device apart from its audits: whose it is, how it is judged, and when it was ordered to stop. */
+/** Tracks each device's subscriber, audit policy and stops from the log. */
 
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
@@ -12,7 +12,7 @@ export interface Stop {
   readonly order: number;
   readonly reason: string;
   from: TaiNs;
-  /** Null while it stands. */
+  /** Null while the stop is in force. */
   to: TaiNs | null;
 }
 
@@ -65,11 +65,11 @@ function change(known: DeviceOnRecord, leaf: number, since: TaiNs, record: CborM
     known.overrides.push({ since, policy: overridesIn(strictFieldsOf(type, record, leaf)) });
   if (type === 'stopOrder')
     stop(known, leaf, carriedOut(record) ?? since, strictFieldsOf(type, record, leaf));
-  // Only one stop can stand. Where another one was ordered meanwhile, the release names that one.
+  // Only one stop can be in force, so a release ends all open stops, even though it names only the latest.
   if (type === 'stopRelease') for (const one of known.stops) one.to ??= since;
 }
 
-/** A record that extends a known stop dates it back: some node had carried out the order earlier. */
+/** Adds a stop. A record that extends a known stop backdates it, because some node carried out the order earlier. */
 function stop({ stops }: DeviceOnRecord, leaf: number, from: TaiNs, reader: StrictRecord<'stopOrder'>): void {
   const extended = reader.extends;
   const known = stops.find(({ order }) => order === extended);

@@ -1,9 +1,9 @@
 /**
- * The monthly report of one subscriber: what the log up to a named leaf says of a month. These bytes are the report; pages and
- * tables are made from them and name their hash (docs/reference/formats.md). They hold opaque ids and no names, so that they can be kept as
- * they are when a name has to be erased.
+ * The binary format of a subscriber's monthly report, which is derived from the log up to a given leaf. These bytes are the report; pages
+ * and tables are rendered from them and cite their hash (docs/formats.md). They hold opaque ids instead of names, so they can be kept
+ * unchanged when a name is erased.
  *
- * From the declarations below follow the types, how the bytes are read and how they are written.
+ * The declarations below define the types, the decoder and the encoder.
  */
 
 import { sha256 } from '../../base/crypto.js';
@@ -14,8 +14,8 @@ import { formatMonth, parseMonth, type Month } from '../../time/month.js';
 import { bytes, oneOf, text, uint } from '../../verify/order-fields.js';
 
 /**
- * Version 2 lists the subscriber's concerns, counts certificates in doubt apart, and counts the time of a stop as a gap. What was made
- * under version 1 is derived and read as it was.
+ * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made
+ * under version 1 are still derived and read in that format.
  */
 export type ReportVersion = 1 | 2;
 
@@ -28,7 +28,7 @@ const KIND = 'taa monthly report';
 /** As large as a document can be (20 MB). */
 const LIMITS: CborLimits = { maxBytes: 20_000_000, maxDepth: 8 };
 
-/** As the fields of orders, but what a field holds can depend on the version of the format. */
+/** A field codec like those of orders, except that it can depend on the format version. */
 interface Field<T> {
   readonly read: (reader: CborReader, key: string, version: ReportVersion) => T;
   /** Undefined: this version does not have the field. */
@@ -63,7 +63,7 @@ const orNull = <T>({ read, write }: Field<T>): Field<T | null> => ({
   write: (value, version) => (value === null ? null : write(value, version)),
 });
 
-/** @param absent what a report of version 1 is taken to say */
+/** @param absent the value assumed for a version 1 report */
 const sinceVersion2 = <T>({ read, write }: Field<T>, absent: NoInfer<T>): Field<T> => ({
   read: (reader, key, version) => (version < 2 ? absent : read(reader, key, version)),
   write: (value, version) => (version < 2 ? undefined : write(value, version)),
@@ -93,9 +93,9 @@ const monthField: Field<Month> = {
 type ValueOf<F> = F extends Fields<infer V> ? V : never;
 
 /** Times and lengths are nanoseconds, times in TAI; differences are *audited − auditor*. */
-const span = { from: instant, /** Not included. */ to: instant };
+const span = { from: instant, /** Exclusive. */ to: instant };
 
-/** By what audits were judged, from `since` on. */
+/** The audit standard that applies from `since` on. */
 const standard = {
   since: instant,
   /** Every |TSA − UTC(NICT)| must be smaller. */
@@ -114,11 +114,11 @@ const results = {
   inconclusive: count,
   /** Given up before they were certified. */
   voided: count,
-  /** Without an end in the log up to the named leaf. */
+  /** Audits without an outcome in the part of the log that was read. */
   waiting: count,
 };
 
-/** Of a difference that was measured several times; null if never. */
+/** The range and mean of a repeatedly measured difference; null if it was never measured. */
 const extent = { lowest: length, mean: length, highest: length };
 
 /** Audits in a row that ended without a certificate in the same way. */
@@ -139,14 +139,14 @@ const device = {
   registered: instant,
   /** When its registration was taken back. */
   removed: orNull(instant),
-  /** Only if it is judged otherwise than the cluster's standard says. */
+  /** Empty unless the device's standard differs from the cluster's. */
   standards: list(standard),
-  /** Where it was ordered to stop: leaf of the order. */
+  /** The periods in which the device was ordered to stop; `order` is the order's leaf. */
   stops: list({ ...span, order: count, reason: words }),
   audits: part(results),
   /** TSA − UTC(NICT), of all audits that measured it: the outermost ends of the intervals, and the mean of their middles. */
   offset: orNull(part(extent)),
-  /** How often the clock left the limit: until an audit is passed again it counts as once. */
+  /** How often the clock left the limit. Failures count as one until an audit passes again. */
   anomalies: count,
   failures: list(failure),
   /** Further failures, which are counted but not listed. */
@@ -174,7 +174,7 @@ const clock = {
   days: list({ day: uint(31), comparisons: count, offset: part(extent), bound: length }),
 };
 
-/** What became known after the measurements: picoseconds, POSIX seconds. */
+/** A correction that became known after the measurements. Values are picoseconds, times are POSIX seconds. */
 const correction = {
   /** `UTC − UTC(NICT)` from a Circular T, or `TAA − UTC(NICT)` by common view. */
   what: oneOf(['circularT', 'commonView']),
@@ -186,7 +186,7 @@ const correction = {
   from: integer,
   to: integer,
   value: integer,
-  /** Of the value, or the spread of single tracks; null if none is stated. */
+  /** The uncertainty of the value, or the spread of the single tracks; null if none is stated. */
   uncertainty: orNull(integer),
 };
 
@@ -228,7 +228,7 @@ const report = {
   number: count,
   /** The report that this one corrects: its record, and the hash of its bytes. */
   replaces: orNull(part({ leaf: count, hash: digest })),
-  /** The log that it was derived from: its number of leaves, and of the last one the RFC 6962 hash and the cluster time. */
+  /** The log from which the report was derived: its size, and the RFC 6962 hash and cluster time of its last leaf. */
   log: part({
     size: count,
     last: digest,
@@ -274,9 +274,9 @@ export const decodeReport = (file: Uint8Array): MonthlyReport =>
     LIMITS,
   );
 
-/** By which pages, tables and the log name a report. */
+/** The hash that identifies a report in pages, tables and the log. */
 export const reportHash = (file: Uint8Array): Uint8Array => sha256(file);
 
-/** What a report says, whatever its number: a correction that says the same corrects nothing. */
+/** The hash of the content alone, without the report's number. It detects a correction that would change nothing. */
 export const contentHash = (value: Pick<MonthlyReport, 'content' | 'version'>): Uint8Array =>
   sha256(encode(writeMapping(value.content, content, value.version)));

@@ -3,7 +3,7 @@ import { posixOfMjd } from '../../time/transfer-text.js';
 import type { Correction } from './format.js';
 import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
-/** What a Circular T or a common view says of a time that lies, at least partly, in [from, to); POSIX seconds. */
+/** The corrections in a Circular T or common-view record that overlap [from, to), in POSIX seconds. */
 export function correctionsIn(
   leaf: number,
   record: CborMap,

@@ -12,7 +12,7 @@ export function concernsOfMonth(
   return concerns.filter(({ kind, device, since, until, reported }) => {
     if (device !== '' && !devices.has(device)) return false;
     const wasReported = from <= reported && reported < to;
-    // The months before the report of a stolen key show the doubt that it caused.
+    // A stolen key is listed only in the month in which it was reported. Earlier months show the resulting doubt.
     if (kind === 'keyCompromised') return wasReported;
     return (since === null || since < to) && (until === null || until >= from || wasReported);
   });

@@ -1,4 +1,4 @@
-/** Makes the report of one subscriber and month: the same from the same log, on every node and for every auditor. */
+/** Builds the report of one subscriber and month. The same log gives the same report, on every node and for every auditor. */
 
 import type { AuditRow } from '../../history/audit-row.js';
 import type { Concern } from '../../history/concerns/concern.js';
@@ -9,12 +9,12 @@ import type { DeviceOnRecord } from './devices-on-record.js';
 import type { ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
 import { concernsOfMonth, reportedConcern } from './month-concerns.js';
 
-/** A measurement is on record within seconds. What comes later than this after the end of a month does not belong to it. */
+/** Measurements are recorded within seconds, so a record that comes this long after the end of a month does not belong to it. */
 const LATE = 3_600_000_000_000n;
 
 /** Why there is no report. */
 export type NoReport =
-  /** No clock of the cluster has said yet what time it was at the end of the month. */
+  /** No clock in the cluster has yet recorded a time after the end of the month. */
   | 'NO_TIME'
   /** No device of this subscriber was registered before the month was over. */
   | 'NO_DEVICES';
@@ -27,10 +27,10 @@ export class MonthReading {
   readonly #devices: ReadonlyMap<string, readonly [DeviceOnRecord, DeviceMonth]>;
   /** Measurements that were recorded in this span of cluster time count. */
   readonly window: Span;
-  /** Those of this month; none in version 1. */
+  /** The concerns of this month; empty in version 1. */
   readonly concerns: readonly Concern[];
 
-  /** @param circumstances everything of their types up to the named leaf */
+  /** @param context must have read the log up to the report's last leaf */
   constructor(
     circumstances: Circumstances,
     subscriber: string,
@@ -70,18 +70,18 @@ export class MonthReading {
     return [...this.#devices.keys()];
   }
 
-  /** Among the audits that were added, those from before the month included. */
+  /** Whether any added audit, including those from before the month, has a certificate in doubt. */
   get hasDoubtfulCertificates(): boolean {
     return [...this.#devices.values()].some(([, month]) => month.hasDoubtfulCertificates);
   }
 
-  /** The audits of each device in the order of their numbers; others do no harm. */
+  /** Each device's audits must be added in sequence order. Audits of other devices or times are ignored. */
   add(row: AuditRow): void {
     const { from, to } = this.window;
     if (row.recorded >= from && row.recorded < to) this.#devices.get(row.device)?.[1].add(row);
   }
 
-  /** @param log the part of it that was read */
+  /** @param log identifies the part of the log that was read */
   report(log: Omit<MonthlyReport['log'], 'doubtsComplete'>, clocks: readonly ClockReport[]): MonthlyReport {
     const circumstances = this.#circumstances;
     const earlier = circumstances.earlier(this.#subscriber);

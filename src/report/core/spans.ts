@@ -8,7 +8,7 @@ export type Spans = readonly Span[];
 const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
 const earlier = (a: TaiNs, b: TaiNs): TaiNs => (a < b ? a : b);
 
-/** Adds a span in place. It mostly belongs to the end: whoever adds tens of thousands must not wait. */
+/** Adds a span in place. The search starts at the end, where most spans belong, so adding tens of thousands stays fast. */
 export function addSpan(spans: Span[], { from, to }: Span): void {
   if (from >= to) return;
   const first = spans.findLastIndex((span) => span.to < from) + 1;

@@ -5,21 +5,21 @@ import { fieldsOf, type TolerantRecord } from '../../authority/records/index.js'
 /** Records with the reading of a clock in them. */
 export const clockTypes = ['clockTransition', 'leapCheck'] as const;
 
-/** Clocks that never knew the time are recorded with such limits. */
+/** A clock that has never known the time is recorded with bounds of at least this size. */
 const UNKNOWN = 1n << 62n;
 
-/** Every node checks its leap seconds once a day. Seconds. */
+/** The voting period in seconds. It is two days, because every node records a leap-second check daily. */
 const HEARD = 2n * 86_400n;
 
 /**
- * The TAI instant of a 00:00:00 UTC, by what the clocks of the cluster said of TAI − UTC. Not by the leap-second table of this program:
- * programs of different age must find the same. What counts is what each node said first in the two days that begin with the first word
- * after that midnight; the most decide.
+ * Finds the TAI instant of a UTC midnight from the TAI − UTC that the cluster's clocks recorded. The built-in leap-second table is not
+ * used, because programs of different ages must agree. Each node votes with its first reading in the two days from the first reading after
+ * that midnight, and the most frequent value wins.
  */
 export class UtcBoundary {
   readonly posix: bigint;
   readonly #offsets = new Map<string, number>();
-  /** When the first of them spoke, POSIX seconds. */
+  /** The time of the first reading, in POSIX seconds. */
   #first: bigint | null = null;
   #isClosed = false;
 
@@ -27,12 +27,12 @@ export class UtcBoundary {
     this.posix = posix;
   }
 
-  /** Records from there on cannot matter less: earlier ones do not count. */
+  /** The earliest cluster time at which a record counts. */
   get since(): TaiNs {
     return taiNs(this.posix * NS_PER_S);
   }
 
-  /** No later record changes anything. */
+  /** True once no later record can change the result. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
@@ -45,14 +45,15 @@ export class UtcBoundary {
     if (this.#isClosed || node === undefined || said === null) return;
     if (time < this.since) return;
     const at = (said.best - BigInt(said.offset) * NS_PER_S) / NS_PER_S;
-    // In an inserted second, the old offset already counts to midnight. Without one, most clocks speak in the first second of the day.
+    // During an inserted second the old offset already gives midnight, so that reading is skipped. Otherwise the day's first second counts,
+    // as most clocks record a reading in it.
     if (at < this.posix || (at === this.posix && said.isNearLeap)) return;
     this.#first ??= at;
     if (at > this.#first + HEARD) this.#isClosed = true;
     else if (!this.#offsets.has(node)) this.#offsets.set(node, said.offset);
   }
 
-  /** TAI − UTC from that second on; null while no clock has said it. */
+  /** TAI − UTC from that midnight on; null until a clock has recorded it. */
   get offset(): number | null {
     const votes = new Map<number, number>();
     for (const offset of this.#offsets.values()) votes.set(offset, (votes.get(offset) ?? 0) + 1);

@@ -1,4 +1,4 @@
-/** Dark on white, so that a copy or a grey print still says everything. */
+/** The report's colours: dark on white, so that photocopies and greyscale prints stay legible. */
 export const colours = {
   text: '#1a1f26',
   quiet: '#5b6672',

@@ -11,10 +11,10 @@ import type { Shown } from './report-page.js';
 
 /** Rows that are printed. The report itself and its CSV file have all of them. */
 const MAX_ROWS = 200;
-/** Devices that one row names. */
+/** The most devices that one row names. */
 const MAX_NAMED = 3;
 
-/** The gravest first, and then the kinds that only a later program knows. */
+/** Sorts the gravest kinds first and unknown kinds last. */
 function rankOf({ kind }: ReportedConcern): number {
   const rank = concernKinds.findIndex((known) => known === kind);
   return rank < 0 ? concernKinds.length : rank;
@@ -32,7 +32,7 @@ function rowsOf({ report }: Shown): readonly (readonly [ReportedConcern, ...Repo
   return [...rows.values()];
 }
 
-/** Above everything else, so that each kind is named on the first page however long the list is. */
+/** A summary at the top of the report, so that every kind of concern is named on the first page however long the list is. */
 export function concernAlerts(shown: Shown): readonly Block[] {
   const { report, words, language } = shown;
   const counts = new Map<string, number>();

@@ -1,7 +1,4 @@
-/**
- * A report as one table, for spreadsheets and programs. Each row stands for itself: what it is about, the time, the counts and the
- * differences, and the hash of the report that it comes from.
- */
+/** Renders a report as one CSV table. Each row is self-contained: its subject, period, counts, differences and the report's hash. */
 
 import { hexOf } from '../../base/bytes.js';
 import { csvOf as csvText } from '../../base/csv.js';
@@ -30,7 +27,7 @@ const columns = {
   report: { en: 'report_sha256', ja: '報告書のSHA-256' },
 } as const;
 
-/** Behind the others, and only for reports of version 2, so that a program finds every column where it was. */
+/** These columns exist only in version 2. They come last, so that the other columns keep their positions. */
 const laterColumns = {
   inDoubt: { en: 'in_doubt', ja: '疑義あり' },
   kind: { en: 'kind', ja: '種類' },

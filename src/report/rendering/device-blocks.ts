@@ -1,4 +1,4 @@
-/** What is told of a single device: its month as a plot, and everything that was not as it should be. */
+/** The report section of a single device: a plot of its month, and its failures, gaps and stops. */
 
 import { kindTitle } from '../../authority/concerns/titles.js';
 import { HOLD_REASON } from '../../authority/recovery/hold.js';
@@ -15,7 +15,7 @@ import { formatNs } from '../../time/length-text.js';
 export const hasIncident = ({ failures, gaps, stops }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length > 0;
 
-/** So many rows of a list are printed; the report itself holds more. */
+/** The most rows printed per list; the report file holds more. */
 const MAX_ROWS = 100;
 
 export function deviceBlocks(device: DeviceReport, shown: Shown): readonly Block[] {

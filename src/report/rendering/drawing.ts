@@ -1,4 +1,4 @@
-/** Plots as shapes, so that every page draws the same. Points of 1/72 inch; y grows downwards. */
+/** Plots as lists of shapes, so that HTML and PDF draw the same. Units are points (1/72 inch); y grows downwards. */
 
 export interface Ink {
   readonly stroke?: string;
@@ -31,7 +31,7 @@ export type Point = readonly [x: number, y: number];
 export interface Drawing {
   readonly width: number;
   readonly height: number;
-  /** For whoever cannot see it. */
+  /** The alternative text. */
   readonly title: string;
   readonly shapes: readonly Shape[];
 }

@@ -1,4 +1,4 @@
-/** Numbers and times as they stand on a page. */
+/** Formats numbers and times for report pages. */
 
 import { posixLabel } from '../../base/calendar.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
@@ -27,7 +27,7 @@ export function nsOfPs(ps: bigint): string {
   return `${sign}${tenths / 10n}.${tenths % 10n}`;
 }
 
-/** The two largest units that say something: `2 d 3 h`. */
+/** A duration in its two largest non-zero units: `2 d 3 h`. */
 export function lengthText(ns: bigint, words: Words): string {
   let rest = ns / NS_PER_S;
   const parts: string[] = [];
@@ -47,7 +47,7 @@ export function lengthText(ns: bigint, words: Words): string {
 
 const readable = (posix: bigint): string => posixLabel(Number(posix)).replace('T', ' ').slice(0, 19);
 
-/** Instants of a report in UTC: `2026-11-05 03:12:00`. Its own TAI − UTC counts, not the leap-second table of this program. */
+/** Formats instants in UTC (`2026-11-05 03:12:00`), using the report's own TAI − UTC rather than the built-in leap-second table. */
 export function utcLabels({ month, content }: MonthlyReport): (tai: TaiNs) => string {
   const { to, offsetFrom, offsetTo } = content.period;
   const end = beginningOf(month + 1);
@@ -72,6 +72,6 @@ export function periodText({ month, content }: MonthlyReport, zone: 'utc' | 'jst
   return words.between(readable(beginningOf(month) + shift), ending);
 }
 
-/** When its last record was made. Unit: ms since 1970. */
+/** The time of the last log record that the report covers. Unit: ms since 1970. */
 export const madeAt = ({ log, content }: MonthlyReport): number =>
   Number(log.time / 1_000_000n) - content.period.offsetTo * 1_000;

@@ -61,7 +61,7 @@ export const printable = (text: string): string =>
     hasGlyph(character) ? character : `[${codeOf(character)}]`,
   );
 
-/** What to tell whoever enters a name that the PDF cannot print; null if it can. */
+/** A warning for a user who enters a name that the PDF cannot print; null if it can. */
 export function fontWarning(text: string): string | null {
   const missing = missingInFont(text);
   const [first] = missing;

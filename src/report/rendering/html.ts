@@ -1,4 +1,4 @@
-/** A report as one HTML file: nothing is loaded, nothing runs, and every text stays text. */
+/** Renders a report as one HTML file: no external resources, no scripts, and all text escaped. */
 
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';

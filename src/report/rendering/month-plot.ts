@@ -1,4 +1,4 @@
-/** A difference on each day of a month: its range as a bar, its mean as a dot, and what else there was on these days. */
+/** Plots a difference for each day of a month: its range as a bar, its mean as a dot, plus gaps, stops and failures. */
 
 import type { Extent, Span } from '../core/format.js';
 import { colours } from './colours.js';
@@ -49,8 +49,8 @@ interface Scale {
 }
 
 /**
- * Zero is always on it: it is what everything is compared with. At least ± 1 µs. A day on which the clock left its limit reaches beyond
- * the edge, where its value is written: otherwise nothing could be seen of the others.
+ * The scale always includes zero and at least ± 1 µs. Days with failed audits are left out and labelled at the edge instead, because their
+ * values would flatten all the others.
  */
 function scaleOf(values: readonly DayValue[]): Scale {
   let [low, high] = [-0.001, 0.001];
@@ -97,7 +97,7 @@ export function monthPlot(plot: MonthPlot): Drawing {
 function spans(of: readonly Span[], period: Span, fill: string): readonly Shape[] {
   const whole = Number(period.to - period.from);
   const xOf = (at: bigint): number => LEFT + (Number(at - period.from) / whole) * PLOT_WIDTH;
-  // Even a short one has to be seen.
+  // A minimum width keeps short spans visible.
   return of.map(({ from, to }) =>
     box([xOf(from), TOP], Math.max(0.8, xOf(to) - xOf(from)), PLOT_HEIGHT, { fill }),
   );
@@ -145,7 +145,7 @@ function dayShapes({ day, offset, failed }: DayValue, days: number, scale: Scale
   const dot: Shape = { kind: 'dot', at: [x, yOf(mean, scale)], radius: 1.5, ink: { fill: colours.accent } };
   return [
     box([x - width / 2, top], width, Math.max(0.8, bottom - top), { fill: colours.range }),
-    // At the edge it would stand for a value that it does not have.
+    // A mean beyond the axis gets no dot, which would suggest a wrong value at the edge.
     ...(mean < scale.low || mean > scale.high ? [] : [dot]),
     ...mark,
   ];

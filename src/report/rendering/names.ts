@@ -12,7 +12,7 @@ export interface DeviceNames {
 }
 
 export interface ReportNames {
-  /** Of the Time Assessment Authority. */
+  /** The name of the Time Assessment Authority. */
   readonly issuer: string;
   readonly subscriber: string;
   /** By device id. A device without a name appears by its id. */
@@ -21,7 +21,7 @@ export interface ReportNames {
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** Where nothing but the report is known. */
+/** The fallback when only the report is available: ids stand in for names. */
 export const withoutNames = ({ cluster, subscriber }: MonthlyReport): ReportNames => ({
   issuer: cluster,
   subscriber,
@@ -29,7 +29,7 @@ export const withoutNames = ({ cluster, subscriber }: MonthlyReport): ReportName
   notes: new Map(),
 });
 
-/** Each name as one line, and every text in the order in which it is stored. */
+/** Sanitises the texts: each name becomes one line, and nothing can change the display order of characters. */
 export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): ReportNames => ({
   issuer: safeText(issuer),
   subscriber: safeText(subscriber),
@@ -48,6 +48,6 @@ export const nameOf = ({ devices }: ReportNames, device: string): string =>
 export const noteOf = ({ notes }: ReportNames, details: Uint8Array): string | null =>
   notes.get(hexOf(details)) ?? null;
 
-/** By which people call it; with the cluster it is unique. */
+/** The report's number for people; it is unique within a cluster. */
 export const documentNumber = ({ month, subscriber, number }: MonthlyReport): string =>
   `${formatMonth(month)}/${subscriber}/${number}`;

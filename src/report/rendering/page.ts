@@ -1,4 +1,4 @@
-/** The parts of a page in their order. HTML and PDF show the same ones. */
+/** The layout model of a report: an ordered list of blocks, which HTML and PDF both render. */
 
 import { safeText } from '../../base/safe-text.js';
 import type { Drawing } from './drawing.js';
@@ -8,14 +8,14 @@ export interface Column {
   readonly title: string;
   /** Share of the width. */
   readonly width: number;
-  /** Numbers stand to the right. */
+  /** Right-aligns the column. */
   readonly right?: boolean;
 }
 
 export type Block =
   | { readonly kind: 'heading'; readonly text: string; readonly begins: 'part' | 'device' | 'list' }
   | { readonly kind: 'text'; readonly text: string }
-  /** What nobody must overlook. */
+  /** A highlighted warning. */
   | { readonly kind: 'notice'; readonly text: string }
   | { readonly kind: 'facts'; readonly rows: readonly (readonly [string, string])[] }
   | {
@@ -33,22 +33,22 @@ export interface Page {
   /** Beside the title: document number and date. */
   readonly head: readonly (readonly [string, string])[];
   readonly blocks: readonly Block[];
-  /** On every sheet. */
+  /** The footer of every sheet. */
   readonly foot: string;
   readonly pageNumber: (page: number, of: number) => string;
-  /** For the PDF, where its font lacks a character of the page. */
+  /** Printed in the PDF if its font lacks a character of the page. */
   readonly fontNote: string;
 }
 
 const bidiControls = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
-/** A name within a sentence: whatever direction it is written in, the sentence keeps its own. */
+/** Isolates a name, so that its writing direction cannot affect the surrounding sentence. */
 export const isolated = (name: string): string => `\u2068${safeText(name)}\u2069`;
 
-/** For places that know no directions. */
+/** Removes bidirectional control characters, for outputs that do not support them. */
 export const withoutDirections = (text: string): string => text.replace(bidiControls, '');
 
-/** Every text of a page, in no order that means anything. */
+/** All texts of a page, in no particular order. */
 export const textOf = ({ addressee, issuer, blocks, foot }: Page): string =>
   [addressee, issuer, foot, ...blocks.flatMap(textsIn)].join('\n');
 

@@ -1,4 +1,4 @@
-/** A report as PDF: A4, with the characters that it needs of a Japanese font. The same page gives the same file. */
+/** Renders a report as an A4 PDF with an embedded subset of a Japanese font. The same page always gives the same file. */
 
 import PDFDocument from 'pdfkit';
 import { colours } from './colours.js';
@@ -25,7 +25,7 @@ interface TextStyle {
   readonly bold?: boolean;
 }
 
-/** @param made when the report was made, milliseconds since 1970: a file says when it was created */
+/** @param made the PDF's creation date, in milliseconds since 1970 */
 export async function pdfOf(page: Page, made: number): Promise<Uint8Array> {
   const document = new PDFDocument({
     size: 'A4',
@@ -71,7 +71,7 @@ class Sheets {
       .fillColor(colour)
       .strokeColor(colour)
       .lineWidth(size / 36);
-    // One weight of the font is enough: outlined, it reads as bold.
+    // Bold is simulated by stroking the glyphs, so one font weight suffices.
     return { lineGap: size * 0.28, ...(bold ? { stroke: true, fill: true } : {}) };
   }
 
@@ -98,7 +98,10 @@ class Sheets {
     this.#y = MARGIN;
   }
 
-  /** @returns whether a new sheet was begun */
+  /**
+   * Starts a new sheet unless `height` fits on this one.
+   * @returns whether it did
+   */
   #need(height: number): boolean {
     if (this.#y + height <= BOTTOM || this.#y === MARGIN) return false;
     this.#newSheet();
@@ -148,7 +151,7 @@ class Sheets {
     }
   }
 
-  /** Stays with the beginning of what follows it. */
+  /** Keeps a heading on the same sheet as the start of the next block. */
   #heading({ text, begins }: Extract<Block, { kind: 'heading' }>, next: Block | undefined): void {
     if (begins === 'device' && this.#y > MARGIN) this.#newSheet();
     const style = { size: begins === 'list' ? 9.5 : 11.5, colour: colours.accent, bold: true };
@@ -266,12 +269,12 @@ class Sheets {
     else path.lineWidth(width).stroke(stroke ?? colours.text);
   }
 
-  /** On every sheet, once their number is known. */
+  /** Adds the footer to every sheet. Call it last, when the number of sheets is known. */
   foot({ foot, pageNumber }: Page): void {
     const { start, count } = this.#document.bufferedPageRange();
     for (let i = 0; i < count; i++) {
       this.#document.switchToPage(start + i);
-      // Below the margin, where text would otherwise begin a new sheet.
+      // The footer lies below the margin, where text would otherwise start a new sheet.
       this.#document.page.margins.bottom = 0;
       this.#rule(BOTTOM + 14);
       const style = { size: 6.5, colour: colours.quiet };

@@ -1,4 +1,4 @@
-/** The pages of a report, made from its bytes and the names that are kept apart from them. */
+/** Lays out a report as blocks, from its content and the separately stored names. */
 
 import { hexOf } from '../../base/bytes.js';
 import { formatMonth, daysOf } from '../../time/month.js';
@@ -21,7 +21,7 @@ import { isolated, type Block, type Page } from './page.js';
 import { wordsIn, type Words } from './words.js';
 import type { Language } from '../../base/language.js';
 
-/** Of more devices, only those are shown one by one of which there is something to tell. */
+/** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
 
 export interface Shown {
@@ -232,7 +232,7 @@ function details(shown: Shown): readonly Block[] {
   ];
 }
 
-/** A hash is wider than a line. */
+/** Splits a hash over two lines, because it is too wide for one. */
 const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${hexOf(hash.subarray(16))}`;
 
 const shellWord = (text: string): string =>

@@ -1,4 +1,4 @@
-/** What a report says in each language. Codes that a later version may bring are shown as they are. */
+/** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
 import type { Results } from '../core/format.js';
 import { countText } from './figures.js';

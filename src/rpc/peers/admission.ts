@@ -13,9 +13,9 @@ export interface PeerCaller {
   readonly name: string;
   /** DER SubjectPublicKeyInfo of its certificate. */
   readonly tlsKey: Uint8Array;
-  /** Of its data directory, 16 bytes. */
+  /** The 16-byte id of the caller's data directory. */
   readonly incarnation: Uint8Array;
-  /** How the members changed, as it knows it; empty if they did not. */
+  /** The membership history that the caller knows; empty if the members never changed. */
   readonly history: Uint8Array;
 }
 
@@ -57,7 +57,7 @@ export class PeerAdmission {
     this.#shown = handler;
   }
 
-  /** The nodes that may connect, and that this node dials: not whoever comes with a stolen key, until it has another one. */
+  /** The nodes that may connect, and that this node dials. One that uses a stolen key is excluded until it has a new key. */
   get known(): ReadonlySet<string> {
     const shutOut = [...this.#callers].filter(
       ([name, key]) => this.#known.has(name) && this.#isShutOut(name, key),
@@ -74,14 +74,14 @@ export class PeerAdmission {
     return this.#former.has(name);
   }
 
-  /** A peer showed how the members changed. */
+  /** Passes on a membership history that a peer has presented. */
   learn(from: string, history: Uint8Array): void {
     if (history.length > 0) this.#shown(from, history);
   }
 
   /** Why a new connection is refused; null if it is accepted. */
   admit(caller: PeerCaller): PeerRefusal | null {
-    // Also of a configured peer: a new node asks only members for a snapshot, and none of the genesis may be left.
+    // This includes configured peers: a new node asks only members for a snapshot, and no member of the genesis may be left.
     if (!this.#members.has(caller.name) && !this.#former.has(caller.name))
       this.learn(caller.name, caller.history);
     const refusal = this.refusal(caller);
@@ -92,7 +92,7 @@ export class PeerAdmission {
     return refusal;
   }
 
-  /** The same without considering the caller's history. */
+  /** Like `admit`, but ignores the caller's history. */
   refusal({ name, tlsKey, incarnation }: Omit<PeerCaller, 'history'>): PeerRefusal | null {
     if (this.#former.has(name)) return 'NODE_REMOVED';
     if (!this.#known.has(name)) return 'NOT_A_MEMBER';
@@ -103,8 +103,8 @@ export class PeerAdmission {
   }
 
   /**
-   * Whether a node is kept away because its key was reported as compromised. Never so many that the others have no majority: one person
-   * reports keys, and without consensus nobody could put new ones in force.
+   * Whether a node is locked out because its key was reported as compromised. The remaining voters always keep a majority: one person can
+   * report keys, and without consensus nobody could put new ones in force.
    */
   #isShutOut(name: string, tlsKey: Uint8Array): boolean {
     if (!this.#isLost(tlsKey)) return false;

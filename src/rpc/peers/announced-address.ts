@@ -1,4 +1,4 @@
-/** Where people reach the administration of a peer: it says where it listens when it accepts a subscription. */
+/** The address of a peer's administration listener, which the peer announces when it accepts a subscription. */
 
 import { addressText, parseHostPort } from '../../wire/host-port.js';
 
@@ -13,7 +13,7 @@ const isLoopback = (host: string): boolean => /^(127\.[\d.]+|[0:]+:1|localhost)$
 
 /**
  * @param dialled the host at which this node reaches the peer
- * @returns null if it means nothing on another machine
+ * @returns null if the address is of no use on another machine
  */
 export function reachedAt(announced: unknown, dialled: string): string | null {
   const listener =

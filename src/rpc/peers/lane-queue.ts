@@ -43,7 +43,7 @@ export class LaneQueue {
   #closed = false;
   #dropped = 0;
 
-  /** @param later runs a task after the event loop has looked at its sockets */
+  /** @param later runs a task after the event loop has polled its sockets */
   constructor(sink: LaneSink, limits: LaneQueueLimits, later: (task: () => void) => void = setImmediate) {
     this.#sink = sink;
     this.#limits = limits;

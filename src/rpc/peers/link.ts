@@ -14,7 +14,7 @@ export type SubscribeCall = ServerWritableStream<SubscribeRequest__Output, Buffe
 export interface PeerLaneStatistics {
   readonly peer: string;
   readonly lane: PeerLane;
-  /** This node receives from the peer; the peer receives from this node. */
+  /** `receiving`: this node receives from the peer. `sending`: the peer receives from this node. */
   readonly receiving: boolean;
   readonly sending: boolean;
   readonly sentBytes: number;
@@ -83,7 +83,7 @@ export class PeerLink {
     return isAccepted;
   }
 
-  /** The peer has subscribed, and there is no other subscription of it. */
+  /** Starts sending on the peer's new subscription. Any earlier one must have been ended. */
   sendOn(call: SubscribeCall, incarnation: Uint8Array): void {
     const queue = new LaneQueue(call, laneLimits[this.lane]);
     const outgoing = { call, queue, incarnation };

@@ -1,13 +1,12 @@
 /**
- * Which certificates nodes accept from each other. Nodes that got their certificates on one day lose them on one day: if the end of a
- * certificate ended a connection between nodes, every short interruption after it would cost a node, and the second one the majority. So:
+ * Decides which certificates nodes accept from each other. Certificates issued on the same day expire together. If expiry prevented
+ * connections between nodes, each short interruption after it would cost a node, and the second one the majority. So:
  *
- * - Between nodes the dates of a certificate decide nothing as long as its key is *the one that is known for this member*: that in the
- *   order which added it, or, for a member of the genesis, that of the last certificate which it showed while it was valid.
- *   Whoever holds this key is the member, on every day. Everything else about the certificate must be in order.
- * - An old key does not come back: after a renewal with a new key, a certificate over the former one is refused once it has expired.
- * - Clients, people, and nodes that nobody has met yet need a valid certificate, and so does a node that serves clients: there the date
- *   is what takes a forgotten key out of use, and a refusal costs one connection and not the cluster.
+ * - Between nodes, validity dates are ignored if the key is *the one known for this member*: the key in the order that added it or, for a
+ *   member of the genesis, that of the last valid certificate that it presented. Everything else about the certificate must be in order.
+ * - After a renewal with a new key, a certificate for the old key is refused once it has expired.
+ * - Clients, people and nodes that were never seen need a valid certificate, and so does a node that serves clients. There, expiry retires
+ *   forgotten keys, and a refusal costs one connection rather than the cluster.
  */
 
 import type { PeerCertificate, TLSSocket } from 'node:tls';
@@ -23,7 +22,7 @@ import {
   type ChainRequest,
 } from '../../base/x509.js';
 
-/** The newest certificate that each member showed while it was valid. Survives a restart, or else a restart of all would end the cluster. */
+/** The newest valid certificate that each member has presented. It must be persistent, or restarting all nodes could end the cluster. */
 export interface KnownCertificates {
   /** DER; null for a member that was never met. */
   of(member: string): Uint8Array | null;
@@ -36,7 +35,8 @@ export function inMemory(): KnownCertificates {
 }
 
 /**
- * The chain apart from dates: there must have been a moment at which all of it was valid. If there was, the latest beginning is one.
+ * Checks a chain regardless of today's date: it must have been valid as a whole at some moment. If so, the latest `notBefore` is such a
+ * moment.
  * @throws CertificateError
  */
 export function checkMemberChain(request: Omit<ChainRequest, 'at'>): void {
@@ -60,7 +60,7 @@ export interface MemberCertificatesOptions {
   readonly clusterId: string;
   /** DER root certificates of the cluster. */
   readonly trustAnchors: readonly Uint8Array[];
-  /** DER key in the order that added the member; null for one of the genesis, or nobody. */
+  /** The DER key in the order that added the member; null for a member of the genesis or an unknown name. */
   readonly registeredKey: (member: string) => Uint8Array | null;
   readonly known: KnownCertificates;
 }
@@ -74,7 +74,7 @@ export class MemberCertificates {
     this.#trustAnchors = options.trustAnchors.map(parseCertificate);
   }
 
-  /** A member was admitted with this certificate. @returns when it ended, if it is not valid any more */
+  /** Notes the certificate with which a member was admitted. @returns its expiry time if it has expired, otherwise null */
   met(member: string, der: Uint8Array, nowSeconds: number): number | null {
     const { known } = this.#options;
     const { notBefore, notAfter } = parseCertificate(der);
@@ -87,13 +87,13 @@ export class MemberCertificates {
     return null;
   }
 
-  /** Why a node is refused at the other end of a connection that the TLS library did not authorise; null if it is a member all the same. */
+  /** For a connection that the TLS library did not authorise: why the other node is refused, or null if it is a member nevertheless. */
   refusal(socket: TLSSocket, side: 'server' | 'client'): Error | null {
     try {
       const [der, ...others] = chainOf(socket.getPeerCertificate(true));
       if (der === undefined) throw new PeerRefusedError('the peer showed no certificate');
       const peer = peerOf(der, side);
-      // A stranger who calls costs no signature check. Whom this node calls itself, it tells the first fault of the chain.
+      // An unknown caller is refused before any signature check. For a server that this node dials, a fault in the chain is reported first.
       if (side === 'client') this.#requireKnown(peer);
       this.#requireChain(peer.certificate, others);
       this.#requireKnown(peer);
@@ -125,7 +125,7 @@ export class MemberCertificates {
   }
 }
 
-/** DER certificates, the peer's own first. Node links the issuers that it was shown, or knows; a root names itself. */
+/** DER certificates, the peer's own first. Node links the issuers that it received or knows; a root is its own issuer. */
 function chainOf(shown: PeerCertificate): readonly Uint8Array[] {
   const chain: Uint8Array[] = [];
   let next: Partial<PeerCertificate> & { readonly issuerCertificate?: PeerCertificate } = shown;

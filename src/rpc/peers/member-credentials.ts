@@ -1,9 +1,9 @@
 /**
- * TLS credentials that can be renewed while the node runs, and that leave the last word about an unauthorised peer to
- * ./member-certificates.ts.
+ * TLS credentials that can be renewed while the node runs, and that let ./member-certificates.ts decide about peers that the TLS library
+ * did not authorise.
  *
- * grpc-js (pinned to 1.14.7) gives a running server new credentials through `updateSecureContextOptions`. To let an expired member in, its
- * TLS listener is reached through a private field. If that changes, expired members are refused as before, and
+ * grpc-js (pinned to 1.14.7) renews a running server's credentials through `updateSecureContextOptions`. To admit an expired member, its
+ * TLS listener is reached through a private field. If that field changes, expired members are refused, and
  * test/quick/rpc/expired-members.test.ts fails.
  */
 
@@ -39,11 +39,11 @@ export function judgeCallers(server: Server, judge: Judge): void {
         socket.destroy();
         return;
       }
-      // grpc-js shows the guard no certificate of a connection without this mark.
+      // Without this flag, grpc-js hides the connection's certificate from the auth interceptor.
       socket.authorized = true;
       for (const accept of accepting) Reflect.apply(accept, listener, [socket]);
     });
-    // Read at each connection. Only now that there is somebody else who refuses.
+    // Node reads this at each connection. It is switched off only now that the listener above does the refusing.
     Object.assign(listener, { rejectUnauthorized: false });
   }
 }
@@ -51,7 +51,7 @@ export function judgeCallers(server: Server, judge: Judge): void {
 type SecureConnector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
 
-/** Towards another node. */
+/** Client credentials for dialling another node. */
 export class MemberChannelCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
   readonly #expected: ExpectedPeer;
@@ -62,7 +62,7 @@ export class MemberChannelCredentials extends ChannelCredentials {
     this.#expected = expected;
     this.#judge = judge;
     this.#inner = credentials.createFromSecureContext(createSecureContext(secureContextOptions(material)), {
-      // `connect` refuses in its place.
+      // `connect` below refuses unauthorised servers instead.
       rejectUnauthorized: false,
       checkServerIdentity: identityCheck(expected),
     });

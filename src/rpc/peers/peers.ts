@@ -53,7 +53,7 @@ export interface PeerNetworkOptions {
   readonly tls: TlsMaterial;
   /** host:port of this node's administration listener, which the peers pass on to people who ask. */
   readonly administration?: string;
-  /** Default: forgotten with this process. */
+  /** Default: kept in memory only. */
   readonly knownCertificates?: KnownCertificates;
   readonly timing?: SubscriptionTiming;
   readonly onEvent?: (event: PeerEvent) => void;
@@ -69,7 +69,7 @@ export type PeerEvent =
       readonly wasOpen: boolean;
       readonly error: RpcError;
     }
-  /** The peer now receives from this node. `expired`: when its certificate ended, if it did; POSIX seconds. */
+  /** The peer now receives from this node. `expired` is its certificate's expiry in POSIX seconds, or null if still valid. */
   | {
       readonly kind: 'subscribed';
       readonly peer: string;
@@ -81,16 +81,18 @@ export type PeerEvent =
 export interface PeerTransport extends PeerNetwork {
   /** Takes over the stream of an authenticated caller. @throws RpcError when it is not a peer of this cluster */
   accept(call: SubscribeCall, caller: Caller): void;
-  /** Why a caller is refused that the TLS library did not authorise; null for a member whose certificate only ran out. */
+  /** Why a caller that the TLS library did not authorise is refused; null for a member whose certificate has merely expired. */
   refusalOf(caller: TLSSocket): Error | null;
-  /** New connections show the new certificate. Open ones stay, except the bulk lane, by which the peers learn it at once. */
+  /**
+   * New connections present the new certificate. Open ones stay, except the bulk lane, which is redialled so that peers learn it at once.
+   */
   renew(tls: TlsMaterial): void;
   /** Starts to dial. The handlers must be set before. */
   start(): void;
   /** Ends all streams, and stops dialling. */
   close(): void;
   statistics(): readonly PeerLaneStatistics[];
-  /** host:port at which people reach a peer, as it said last; null if it has not since this process began. */
+  /** The host:port of a peer's administration listener, as last announced; null if not announced since this process began. */
   administrationOf(peer: string): string | null;
 }
 

@@ -46,7 +46,7 @@ export interface SubscriptionOptions {
     readonly genesisHash: Uint8Array;
     readonly incarnation: Uint8Array;
   };
-  /** Asked at each dial: they are renewed while the node runs. */
+  /** Called at each dial, because credentials are renewed while the node runs. */
   readonly credentials: () => ChannelCredentials;
   readonly channel: Readonly<Record<string, string | number>>;
   readonly timing: SubscriptionTiming;
@@ -120,12 +120,12 @@ export class PeerSubscription {
     this.#enter({ kind: 'closed' });
   }
 
-  /** The peer has just connected to this node, so that it can be dialled without waiting for the end of the backoff. */
+  /** Dials at once. Called when the peer has just connected to this node, and so is known to be up. */
   hurry(): void {
     if (this.#state.kind === 'waiting') this.#dial();
   }
 
-  /** Leaves an open stream for a new one. */
+  /** Replaces an open stream with a new one. */
   redial(): void {
     if (this.#state.kind === 'open') this.#dial();
   }
@@ -186,7 +186,7 @@ export class PeerSubscription {
   #opened(attempt: Attempt, metadata: Metadata): void {
     if (this.#state.kind !== 'dialling' || this.#state.attempt !== attempt) return;
     const [incarnation] = metadata.get(INCARNATION_KEY);
-    // The subscription is refused; the reason follows.
+    // Metadata without the id means that the subscription is refused; the reason follows.
     if (incarnation === undefined) return;
     if (!Buffer.isBuffer(incarnation) || !this.#options.isExpected(new Uint8Array(incarnation))) {
       const { node } = this.#options.peer;

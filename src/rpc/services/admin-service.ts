@@ -263,15 +263,15 @@ export function clientToProto(view: ClientView): Client {
   };
 }
 
-// ---- finding what is in the log, instead of reading it from one place on --------------------------------------------
+// ---- searching the log ----
 
-/** Of some 100 bytes each: a page fits into one message. */
+/** An audit takes about 100 bytes, so a page fits into one message. */
 const MAX_AUDITS = 20_000;
-/** Each may stand in a bundle of its own, which has to be read and verified. */
+/** Each entry may be in a different bundle, which has to be read and verified. */
 const MAX_ENTRIES = 256;
 const MAX_ENTRIES_BYTES = 3 * 1024 * 1024;
 
-/** The end of time in 64 bits. */
+/** The largest signed 64-bit instant. */
 const NEVER = (1n << 63n) - 1n;
 
 interface Methods {
@@ -348,7 +348,7 @@ function pageOf(count: number, most: number): number {
   throw new MalformedMessage('count', `it is 1–${most}, not ${count}`);
 }
 
-/** As many as fit into one answer, at least one. One after the other: what waits for this thread gets its turn in between. */
+/** Reads as many entries as fit into one response, at least one. They are read one by one, so that other work can run in between. */
 async function entriesAt(log: NodeDoors['log'], leaves: readonly number[]) {
   const entries: { readonly index: number; readonly leaf: Uint8Array }[] = [];
   let bytes = 0;

@@ -1,15 +1,21 @@
-/** For which subscriber a caller asks, and what belongs to that one. Every answer to a subscriber's people and devices starts from here. */
+/**
+ * The caller's scope: the subscriber that it belongs to, and that subscriber's devices. Every answer to a subscriber's staff or devices is
+ * limited by it.
+ */
 
 import { personNamed } from '../../verify/members/people.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { AdminDoor, Caller, ClientView } from '../backend.js';
 
 export class Asker {
-  /** Opaque id. */
+  /** Opaque id of the subscriber. */
   readonly subscriber: string;
   readonly #admin: AdminDoor;
 
-  /** @param caller one whom the guard has admitted @throws RpcError if they belong to no subscriber */
+  /**
+   * @param caller already admitted by the auth interceptor
+   * @throws RpcError if the caller belongs to no subscriber
+   */
   constructor(admin: AdminDoor, { role, name, identity }: Caller) {
     const subscriber =
       role === 'client'
@@ -36,5 +42,5 @@ export class Asker {
   readonly #isOwn = ({ device }: ClientView): boolean => device.subscriber === this.subscriber;
 }
 
-/** The same for what belongs to another subscriber and for what does not exist. */
+/** One error both for what belongs to another subscriber and for what does not exist, so that callers cannot tell which. */
 export const notTheirs = (what: string): RpcError => new RpcError('NOT_FOUND', `you have no such ${what}`);

@@ -1,12 +1,12 @@
-/** As many entries of the register as one answer holds: with long notes, all of them are far more than a client takes. */
+/** Splits the register's entries into pages. With long notes, the whole list is far larger than a client accepts. */
 
 import { countOf } from '../../wire/fields.js';
 import type { ListEntriesRequest__Output } from '../../wire/gen/taa/v1/ListEntriesRequest.js';
 import type { RegisterDoor } from '../backend.js';
 
-/** Characters, of which each takes three bytes at most: a client takes 16 MiB. */
+/** A character takes at most three bytes, and a client accepts 16 MiB. */
 const ROOM = 4_000_000;
-/** What an entry or a document takes beside its texts, as characters. */
+/** The overhead of an entry and of a document besides their texts, in characters. */
 const [PER_ENTRY, PER_DOCUMENT] = [100, 16];
 
 type Listed = Awaited<ReturnType<RegisterDoor['entries']>>[number];

@@ -51,7 +51,7 @@ export class Health {
     };
   }
 
-  /** Watches nothing any more. Open calls end with the server. */
+  /** Stops all watches. Open calls end with the server. */
   close(): void {
     if (this.#timer) clearInterval(this.#timer);
     this.#timer = null;

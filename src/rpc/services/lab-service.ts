@@ -27,7 +27,7 @@ class AppendStream {
   readonly #call: LabCall;
   readonly #lab: LabDoor;
   readonly #guard: Guard;
-  /** Acknowledgements of this turn, not yet written. */
+  /** The merged acknowledgements of this event-loop iteration, not yet written. */
   #merged: { firstId: number; count: number; firstLeaf: number; refused: string } | null = null;
   #flushing = false;
   #pendingBytes = 0;

@@ -91,7 +91,7 @@ export async function checkpointAsked(
   signal: AbortSignal,
 ) {
   const minSize = countOf('min_size', request.minSize);
-  // What is in the log will be published, and is worth waiting for. Other leaves may never come.
+  // Wait only for leaves that are in the log, which will be published. Others may never come.
   requireSize(log, minSize);
   return log.checkpoint(minSize, signal);
 }

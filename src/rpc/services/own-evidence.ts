@@ -1,4 +1,4 @@
-/** What a subscriber reads of the log: the audits of its own devices and the records that are evidence of them, a bounded part at a time. */
+/** A subscriber's view of the log: the audits of its own devices and the records that are evidence of them, in bounded pages. */
 
 import { NS_PER_S } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
@@ -19,7 +19,7 @@ import { commonOf } from '../../authority/records/index.js';
 
 type Doors = Pick<NodeDoors, 'log' | 'history'>;
 
-/** What receipts and brackets are made of. Each is about one device only. */
+/** The record types that make up receipts and brackets. Each such record is about one device only. */
 const evidenceTypes: readonly unknown[] = [
   'measurement',
   'certificate',
@@ -29,10 +29,10 @@ const evidenceTypes: readonly unknown[] = [
   'credential',
 ];
 
-/** Leaves among which one call searches: 64 files of the history. */
+/** The most leaves that one call searches: 64 history files. */
 export const SEARCHED = 1 << 22;
 
-/** The device of which a leaf is evidence; null for any other leaf. */
+/** The device that an evidence leaf is about; null for any other leaf. */
 function deviceIn(leaf: Uint8Array | undefined): string | null {
   const record = leaf === undefined ? null : recordOf(leaf);
   const { type, device = null } = commonOf(record);

@@ -1,7 +1,7 @@
 /**
- * gRPC server reflection (v1 and v1alpha), so that tools like grpcurl can explore a laboratory without the proto files. A
- * production cluster does not serve it: its callers have the files, and nobody else needs a list of its methods. These calls pass
- * the guard like all others (../access.ts).
+ * gRPC server reflection (v1 and v1alpha), so that tools like grpcurl can explore a laboratory without the proto files. A production
+ * cluster does not serve it: its callers have the files, and nobody else needs a list of its methods. These calls pass the auth interceptor
+ * like all others (../access.ts).
  */
 
 import { createRequire } from 'node:module';
@@ -42,7 +42,7 @@ export function addReflection(server: Server, services: readonly ServiceName[]):
 
 let files: PackageDefinition | null = null;
 
-/** By their paths. */
+/** The request handlers, keyed by URL path. */
 function versions(services: readonly ServiceName[]): ReadonlyMap<string, Version> {
   const { ReflectionService } = createRequire(import.meta.url)('@grpc/reflection') as typeof Library;
   const added = new Map<string, Version>();

@@ -35,7 +35,7 @@ export function reportHandlers({ admin, holdings, log, register }: NodeDoors, gu
         await turns.take(subscriber, signal, () => holdings.reports(subscriber)),
         request,
       );
-      // Not during a turn: without a majority it would hold up everybody.
+      // Outside the fair queue: without a majority this wait would hold up every subscriber.
       const published = at === 0 ? await log.checkpoint(report.confirmedLeaf + 1, signal) : null;
       return turns.take(subscriber, signal, async () => {
         const { size, bytes } = await register.read(report.document, at, caller);

@@ -1,6 +1,6 @@
 /**
- * taa.v1.SubscriberService: what the people of a subscriber see. Answers name each field that they pass on, so that what is added for
- * operators does not reach subscribers by itself.
+ * taa.v1.SubscriberService: the API for a subscriber's staff. Responses list each field explicitly, so that fields added for operators do
+ * not leak to subscribers.
  */
 
 import { noticeTime } from '../../authority/subscribers/outbox.js';
@@ -41,7 +41,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
     },
     GetGenesis: () => ({ genesis: admin.genesis() }),
     GetClock: () => measuredClock(admin.clock()),
-    // It may wait for long, and costs nothing meanwhile.
+    // Not queued: it may wait for a long time, and costs nothing meanwhile.
     GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
 
     ListClients: inTurn((request, asker) => {
@@ -112,7 +112,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
     }),
 
-    // It waits for consensus and a checkpoint, and must not hold up the turns of others meanwhile.
+    // Not queued: it waits for consensus and a checkpoint, and must not hold up other subscribers.
     GetDoubts: async (request, caller, signal) => {
       const device = textOf('device', request.device, 128);
       new Asker(admin, caller).requireDevice(device);
@@ -133,7 +133,7 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
   });
 }
 
-/** TAA − UTC(NICT), without the addresses and the rest from which one could tell how to disturb the clock. */
+/** TAA − UTC(NICT), without addresses and other details that would help an attacker to disturb the clock. */
 const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMessage): GetClockResponse => ({
   ...{ node, site, now, state, sourceName },
   sources: sources
@@ -181,7 +181,9 @@ async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Ask
   return !notice.has('subscribers') || notice.subscribers?.includes(subscriber) === true;
 }
 
-/** Their names, by hexadecimal hash. What is closed was replaced, is over, or was a mistake. */
+/**
+ * The names of the documents that the subscriber may read, by hexadecimal hash. Closed entries (replaced, ended or mistaken) are left out.
+ */
 async function documentsFor({ register }: NodeDoors, asker: Asker): Promise<ReadonlyMap<string, string>> {
   const isAboutThem = (subscribers: readonly string[]): boolean =>
     subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(asker.subscriber);

@@ -1,4 +1,4 @@
-/** GetTrend, for people and for subscribers. */
+/** The GetTrend handler, shared by LogService and SubscriberService. */
 
 import { FIVE_MINUTES } from '../../history/clock-sums.js';
 import { countOf, instantOf, lengthOf, textOf } from '../../wire/fields.js';

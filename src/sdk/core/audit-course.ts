@@ -1,7 +1,7 @@
 /**
- * The audits of one run: their request numbers 1, 2, 3 …, the one in progress, its readings, and when the next is due.
- * Invariant: at most one audit is in progress, and a request number means the same audit on every node: an unknown outcome is
- * asked for again under its number, and the lease counts from the first request.
+ * Schedules the audits of one run: their request numbers 1, 2, 3 …, the audit in progress, its readings, and when the next is due.
+ * Invariant: at most one audit is in progress, and a request number means the same audit on every node. An unknown outcome is requested
+ * again under its number, and the lease counts from the first request.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -13,7 +13,7 @@ import type { ProbeReading } from './statements.js';
 const SHORTEST_PATIENCE: DurNs = durNs(2n * NS_PER_S);
 /** First pause after an audit that was not passed; doubled each time, up to the planned interval. */
 const FIRST_RETRY: DurNs = durNs(200n * NS_PER_MS);
-/** Further probes of the same audit are not answered. */
+/** Maximum number of probes answered per audit. */
 const MAX_PROBES = 64;
 /** Inconclusive audits in a row before another node is tried; doubled each time. */
 const FIRST_HINDRANCES = 3;
@@ -25,9 +25,9 @@ export interface RequestedAudit {
   /** The interlock's epoch at the first request. */
   readonly epoch: number;
   readonly requestedAt: MonoNs;
-  /** Everything that was signed for this request, on any node. */
+  /** All statements that were signed for this request, on any node. */
   readonly statements: Uint8Array[];
-  /** The outcome was received; if it comes again, it changes nothing. */
+  /** True once the outcome was received; a repeated outcome is ignored. */
   settled: boolean;
 }
 
@@ -40,7 +40,7 @@ interface UnderWay {
   signedAt: MonoNs | null;
   /** How often a node answered that the outcome is unknown. */
   unknown: number;
-  /** This node was asked twice and does not know the outcome. */
+  /** The current node was asked twice and does not know the outcome. */
   lost: boolean;
 }
 
@@ -55,14 +55,14 @@ export class AuditCourse {
   #hindrances = 0;
   #nextTrial = FIRST_HINDRANCES;
 
-  /** @param every planned time between two audits; null: as the policy says */
+  /** @param every planned time between two audits; null to use the policy's interval */
   constructor(every: DurNs | null, now: MonoNs) {
     this.#every = every;
     this.#next = now;
   }
 
   /**
-   * As planned, but no longer than a third of the lease or, if that is longer, the interval of the policy: otherwise the interlock would
+   * The planned interval, limited to a third of the lease or the policy's interval, whichever is longer. Otherwise the interlock would
    * close between two audits.
    */
   interval({ interval, lease }: AuditPolicyMessage): DurNs {
@@ -76,7 +76,7 @@ export class AuditCourse {
     return this.#underWay?.audit ?? null;
   }
 
-  /** The clock of the TSA is being measured: its readings are not signed yet. */
+  /** True while the TSA's clock is being measured, until its readings are signed. */
   get isMeasured(): boolean {
     return this.#underWay !== null && this.#underWay.signedAt === null;
   }
@@ -85,7 +85,7 @@ export class AuditCourse {
     return this.#underWay === null && now >= this.#next;
   }
 
-  /** @param epoch of the interlock */
+  /** @param epoch the interlock's current epoch */
   begin(epoch: number, policy: AuditPolicyMessage, now: MonoNs): RequestedAudit {
     this.#lastRequest += 1;
     const audit: RequestedAudit = {
@@ -147,7 +147,7 @@ export class AuditCourse {
     this.#underWay.progressAt = now;
   }
 
-  /** The audit of a request; that of a late outcome may not be the one in progress. */
+  /** Looks up a recent audit by request number. A late outcome may belong to an audit that is no longer in progress. */
   requested(request: number): RequestedAudit | null {
     return this.#remembered.get(request) ?? null;
   }
@@ -161,12 +161,12 @@ export class AuditCourse {
     return !this.#underWay.lost;
   }
 
-  /** The audit has its outcome. Unless it was passed, the next one comes soon: the clock may have been corrected. */
+  /** Records the outcome of an audit. Unless it passed, the next one is scheduled soon, since the clock may have been corrected. */
   finished(audit: RequestedAudit, result: AuditResult, policy: AuditPolicyMessage, now: MonoNs): void {
     audit.settled = true;
     const current = this.#underWay;
     if (current?.audit !== audit) return;
-    // Only the time of a pass is typical: a failure is reported earlier, and a voided audit later.
+    // Only passes are timed: a failure is reported earlier, and a voided audit later.
     if (result === 'passed' && current.signedAt !== null) this.#learn(durNs(now - current.signedAt));
     this.#underWay = null;
     if (result !== 'undecided') {
@@ -184,8 +184,8 @@ export class AuditCourse {
   }
 
   /**
-   * An audit was inconclusive, perhaps because of this node or the path to it.
-   * @returns whether to try another node: less and less often, since the cause may be at this end
+   * Counts an inconclusive audit that this node or its path may have caused.
+   * @returns whether to try another node. That happens less and less often, because the cause may be local
    */
   hindered(): boolean {
     this.#hindrances += 1;
@@ -200,19 +200,19 @@ export class AuditCourse {
     this.#soon(now, durNs(0n));
   }
 
-  /** The interlock was closed, and only a new audit can open it. */
+  /** Makes the next audit due at once, because only a new audit can open the interlock. */
   wanted(now: MonoNs): void {
     this.#soon(now, durNs(0n));
   }
 
-  /** The audit in progress is not worth requesting again: it could not open the interlock, or little of its lease is left. */
+  /** Whether the audit in progress is not worth resuming: it could not open the interlock, or little of its lease is left. */
   stale(epoch: number, policy: AuditPolicyMessage, now: MonoNs): boolean {
     if (this.#underWay === null) return false;
     const { requestedAt, epoch: since } = this.#underWay.audit;
     return since !== epoch || now - requestedAt > worthWaiting(policy.lease);
   }
 
-  /** The node makes no progress with the audit; another one might. */
+  /** Whether the node makes no progress with the audit, so that another should be tried. */
   stalled(policy: AuditPolicyMessage, now: MonoNs): boolean {
     const current = this.#underWay;
     if (current === null) return false;
@@ -230,8 +230,8 @@ export class AuditCourse {
   }
 
   /**
-   * Raises the expected duration to what was waited. Otherwise, once passes take longer on every node, each would be left before its
-   * outcome came, for ever.
+   * Raises the expected duration to the time already waited. Otherwise, if passes became slower on every node, the client would always
+   * leave before the outcome came.
    */
   #waitedInVain({ signedAt }: UnderWay, now: MonoNs): void {
     if (signedAt === null || this.#outcomeTakes === null) return;
@@ -250,5 +250,5 @@ export class AuditCourse {
   }
 }
 
-/** An outcome that comes later is worth little: the lease counts from the request. */
+/** A later outcome is of little use, because the lease counts from the request. */
 const worthWaiting = (lease: DurNs): DurNs => durNs(lease / 2n);

@@ -1,6 +1,6 @@
 /**
- * The messages of an audit between this client and the node of its session: request, probes, signed readings, outcome. What a node
- * could not finish is taken up again with the next one, under the same number (./audit-course.ts).
+ * Handles the messages of an audit between this client and its node: request, probes, signed readings, outcome. An audit that one node
+ * could not finish is resumed with the next, under the same number (./audit-schedule.ts).
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -18,13 +18,13 @@ import type { PassEvidence } from './pass-evidence.js';
 import { readingsStatement } from './statements.js';
 import type { StopKeeper } from './stop-keeper.js';
 
-/** A tick that comes so many ticks late had to wait for the processor. */
+/** A tick that is this many ticks late shows that the process had to wait for the processor. */
 const LATE_TICKS = 2;
-/** For this long, audits that fail because of long delays are put down to that. */
+/** For this long after such a wait, audits with long delays are blamed on this process, not on the node. */
 const OWN_DELAY_COUNTS: DurNs = durNs(5n * NS_PER_S);
 const ASK_AGAIN: DurNs = durNs(100n * NS_PER_MS);
 
-/** The parts of the client that an audit concerns. */
+/** The client's components that an audit uses. */
 export interface AuditParts {
   readonly ports: ClientPorts;
   readonly course: AuditCourse;
@@ -36,10 +36,10 @@ export interface AuditParts {
   readonly effects: Effects;
 }
 
-/** What each signed statement names beside the audit. */
+/** Identifies the cluster and the run in each signed statement. */
 export interface Signatory {
   readonly cluster: string;
-  /** Random, of this run of the program. */
+  /** Random id of this run of the program. */
   readonly run: Uint8Array;
 }
 
@@ -47,7 +47,7 @@ export class AuditExchange {
   readonly #signatory: Signatory;
   readonly #parts: AuditParts;
   readonly #course: AuditCourse;
-  /** Of the last readings sent: when they are signed, the clock may no longer have a reading. */
+  /** Timescale of the last readings sent. It is kept because the clock may have no reading when they are signed. */
   #timescale: OwnReading['timescale'] = 'tai';
   #tickedAt: MonoNs | null = null;
   /** When this program last had to wait for the processor. */
@@ -59,7 +59,7 @@ export class AuditExchange {
     this.#course = parts.course;
   }
 
-  /** Nodes measure this program while it waits for the processor, and another node would find the same. */
+  /** Detects that this process was starved of processor time. That delays its probe replies, and another node would not help. */
   noticeDelay(cadence: DurNs, ticks: number, now: MonoNs): void {
     const latest = cadence * BigInt(ticks + LATE_TICKS);
     if (this.#tickedAt !== null && now - this.#tickedAt > latest) this.#delayedAt = now;
@@ -82,7 +82,7 @@ export class AuditExchange {
     this.resume(session, now);
   }
 
-  /** On another node, or after an unknown outcome: first ask for the outcome of the request. */
+  /** Resumes the audit on another node or after an unknown outcome, by first asking for its outcome. */
   resume({ policy }: LiveSession, now: MonoNs): void {
     const audit = this.#course.underWay;
     if (audit === null) return;
@@ -152,7 +152,7 @@ export class AuditExchange {
     const { link, stops, interlock } = this.#parts;
     switch (result) {
       case 'passed':
-        // Now most of the lease is left.
+        // This is the safest time to change nodes, because most of the lease is left.
         if (!stops.isKnownHereAlone && this.#course.underWay === null) link.moveNearer(now);
         break;
       case 'failed': {
@@ -195,8 +195,8 @@ export class AuditExchange {
 const isPass = ({ verdict, voided }: OutcomeMessage): boolean => verdict === 'pass' && !voided;
 
 /**
- * Reasons that may concern only this node, or the network path to it, though it answers and says that it can certify. After several in
- * a row, another node is tried.
+ * Reasons that may be specific to this node or its network path, although the node reports that it can certify. After several in a row,
+ * another node is tried.
  */
 const hindersOnlyHere: ReadonlySet<string> = new Set<ErrorReason>([
   'COMMAND_REFUSED',
@@ -207,8 +207,8 @@ const hindersOnlyHere: ReadonlySet<string> = new Set<ErrorReason>([
 ]);
 
 /**
- * Whether the audit came to nothing because of the node, not of this client: it could not audit, could not certify what it had
- * measured, or sent a pass whose receipt does not verify. Another node may do better.
+ * Whether the node, not this client, caused the audit to end without a result: it could not audit, could not certify its measurement, or
+ * sent a pass whose receipt does not verify.
  */
 function speaksOfNode(outcome: OutcomeMessage): boolean {
   if (isPass(outcome)) return true;

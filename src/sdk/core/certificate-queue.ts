@@ -1,6 +1,6 @@
 /**
- * Verified passes that wait to be stored: written one at a time, oldest first. Invariant: while one cannot be written, the later
- * ones wait behind it, so that neither a full disk nor a crash leaves a gap among the stored certificates.
+ * The queue of verified passes that wait to be stored. They are written one at a time, oldest first. Invariant: a failed write blocks the
+ * later ones, so that neither a full disk nor a crash leaves a gap among the stored certificates.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -10,7 +10,7 @@ import type { VerifiedCertificate } from './events.js';
 
 /** Pause before a failed write is tried again, unless another certificate arrives first. */
 const STORE_AGAIN: DurNs = durNs(5n * NS_PER_S);
-/** About ten megabytes of receipts. */
+/** Limits the queue to about ten megabytes of receipts. */
 export const MOST_WAITING = 1_000;
 
 /** A pass whose receipt verifies. It opens the interlock once the certificate is stored. */
@@ -22,11 +22,11 @@ export interface BelievedPass {
 
 export class CertificateQueue {
   readonly #store: (certificate: VerifiedCertificate) => void;
-  /** The first one is the one that is being written, if any is. */
+  /** While a write is in progress, it is for the first entry. */
   readonly #waiting: BelievedPass[] = [];
   #writing = false;
   #retryAt: MonoNs | null = null;
-  /** After `finish`: how many more writes may fail before the rest is dropped. Null before: there is no limit. */
+  /** After `finish`: how many more writes may fail before the rest is dropped. Null until then, for no limit. */
   #chances: number | null = null;
 
   constructor(store: (certificate: VerifiedCertificate) => void) {
@@ -70,7 +70,7 @@ export class CertificateQueue {
     if (this.#retryAt !== null && now >= this.#retryAt) this.#storeNext();
   }
 
-  /** The client was closed, and there are no more ticks. What waits is tried once more, also if the current write fails. */
+  /** Called when the client closes and ticks stop. Queued passes get one more attempt, even if the current write fails. */
   finish(): void {
     this.#chances = this.#writing ? 2 : 1;
     this.#storeNext();

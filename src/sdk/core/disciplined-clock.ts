@@ -38,7 +38,7 @@ export type ServedTime =
     }
   | {
       readonly state: 'unsynchronised';
-      /** Why there is no time, for people. */
+      /** Human-readable reason why there is no time. */
       readonly reason: string;
     };
 
@@ -47,7 +47,7 @@ const SLEW_DIVISOR = 20n;
 /** A larger correction is not slewed: forward it is a step, backward the clock is set anew. */
 const LARGEST_SLEW: DurNs = durNs(128n * NS_PER_MS);
 export const HOLDOVER_AFTER: DurNs = durNs(15n * NS_PER_S);
-/** No time is served before so many exchanges: the first one alone may have been exceptionally slow. */
+/** No time is served before this many exchanges, because the first may have been exceptionally slow. */
 export const EXCHANGES_NEEDED = 3;
 
 interface LeapKnowledge {
@@ -55,7 +55,7 @@ interface LeapKnowledge {
   readonly taiMinusUtc: number;
   /** The built-in table has the same TAI − UTC as the node, and can therefore be used across a leap second. */
   readonly tableAgrees: boolean;
-  /** From then on, a leap second that the built-in table does not list may have taken place; null if none is announced. */
+  /** The instant from which a leap second that the built-in table does not list may have occurred; null if none is announced. */
   readonly doubtfulFrom: TaiNs | null;
 }
 

@@ -1,4 +1,4 @@
-/** What the client's state machine wants done, in order, until the shell takes it. */
+/** Queues the effects of the client's state machine, in order, until the shell takes them. */
 
 import type { ClientEffect, ClientNotice } from './events.js';
 

@@ -1,8 +1,7 @@
 /**
- * Which node to connect to next: the nearest one that is fit, that is, has time and can certify. Invariant: after a failure a node
- * is not dialled again until its backoff has passed or it has answered that it is fit; and a fit node always comes first, so that
- * the loss of one node costs a single dial and no waiting. A node that is busy is left alone for as long as it asked, also while it
- * is fit: whoever comes too early makes the others wait longer.
+ * Chooses the node to connect to next: the nearest one that is fit, i.e. has time and can certify. Invariant: a failed node is not dialled
+ * again until its backoff has passed or it reports that it is fit. Fit nodes come first, so losing one node costs a single dial and no
+ * waiting. A busy node is not dialled for as long as it asked, even if it is fit, because early retries make other clients wait longer.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -18,19 +17,19 @@ const SURVEYS_NEARER = 3;
 
 interface NodeRecord {
   readonly node: string;
-  /** Place in the configured list: the order until distances are measured. */
+  /** Position in the configured list, which gives the order until round trips are measured. */
   readonly place: number;
   rtt: DurNs | null;
-  /** False after a failure, without an answer, or when it said that it cannot certify, until it says otherwise. */
+  /** False after a failure, a missed survey or a report that it cannot certify, until the node reports otherwise. */
   fit: boolean;
-  /** When it was last known to be fit. */
+  /** When the node was last known to be fit. */
   fitAt: MonoNs | null;
-  /** Failures since then. */
+  /** Failures since `fitAt`. */
   failures: number;
   notBefore: MonoNs | null;
-  /** Until when it has too many clients to take this one. */
+  /** The node is too busy to accept this client until this instant. */
   busyUntil: MonoNs | null;
-  /** Surveys in a row in which it was fit and clearly nearer than the node of the session. */
+  /** Number of surveys in a row in which the node was fit and clearly nearer than the session's node. */
   nearer: number;
 }
 
@@ -40,7 +39,7 @@ export class Endpoints {
 
   /**
    * @param nodes names, nearest first as far as the operator knows
-   * @param chance uniform in [0, 1), for the jitter that keeps the clients of a lost node apart
+   * @param random uniform in [0, 1), for the jitter that spreads out the clients of a lost node
    */
   constructor(nodes: readonly string[], chance: () => number) {
     this.#nodes = nodes.map((node, place) => ({
@@ -76,7 +75,7 @@ export class Endpoints {
   /** @param current the node of the session, or null */
   surveyed(node: string, { roundTrip, fit }: Survey, current: string | null, now: MonoNs): void {
     const far = current === null ? null : this.#record(current).rtt;
-    // The estimate of its own distance may still follow a path that was slow.
+    // The current node is excluded, because its smoothed round trip may still reflect a path that was slow.
     const isNearer =
       node !== current && fit && far !== null && roundTrip * 2n < far && far - roundTrip > WORTH_MOVING;
     const record = this.#record(node);
@@ -85,7 +84,7 @@ export class Endpoints {
     this.judged(node, fit, now);
   }
 
-  /** The node did not answer a survey. What it said before may have been long ago. */
+  /** The node did not answer a survey, so it no longer counts as fit. */
   unanswered(node: string): void {
     const record = this.#record(node);
     record.fit = false;
@@ -104,9 +103,9 @@ export class Endpoints {
   }
 
   /**
-   * The node is well, but too many clients come at the same time.
-   * @param pause after which it wants to see this one again
-   * @returns when to dial it: a little later, because those that it sent away with this one have the same pause
+   * The node is healthy, but too many clients are connecting at once.
+   * @param pause the wait that the node asked for
+   * @returns when to dial it again, with jitter, because other rejected clients were given the same pause
    */
   busy(node: string, pause: DurNs, now: MonoNs): MonoNs {
     const spread = (pause * BigInt(Math.floor(this.#chance() * 250))) / 1000n;
@@ -137,14 +136,14 @@ export class Endpoints {
   }
 
   /**
-   * Whether another node is fit, as far as is known. Only then is a session worth leaving: each session is a record in the audit log,
-   * which clients that go from node to node would fill while no node has time.
+   * Whether another node is known to be fit. Only then is a session worth leaving: each session is a record, and clients hopping between
+   * nodes that all lack time would fill the audit log.
    */
   hasAlternative(node: string, now: MonoNs): boolean {
     return this.#nodes.some((n) => n.node !== node && canTake(n, now));
   }
 
-  /** The best other node that has said since then that it is fit; null if there is none. */
+  /** The best other node that has reported itself fit after `since`; null if there is none. */
   seenFit(since: MonoNs, except: string, now: MonoNs): string | null {
     const seen = this.#nodes.filter(
       (n) => n.node !== except && canTake(n, now) && n.fitAt !== null && n.fitAt > since,
@@ -162,7 +161,7 @@ export class Endpoints {
 const canTake = ({ fit, busyUntil }: NodeRecord, now: MonoNs): boolean =>
   fit && (busyUntil === null || busyUntil <= now);
 
-/** When it may be dialled; `now` if nothing speaks against it. */
+/** The earliest instant at which the node may be dialled, not before `now`. */
 function readyAt({ notBefore, busyUntil }: NodeRecord, now: MonoNs): MonoNs {
   const backoff = notBefore !== null && notBefore > now ? notBefore : now;
   return busyUntil !== null && busyUntil > backoff ? busyUntil : backoff;

@@ -1,4 +1,4 @@
-/** The client's state machine from outside: events (in), effects (out), and ports (what it may read or compute meanwhile). */
+/** The interface of the client's state machine: events (in), effects (out), and ports (synchronous reads and computations). */
 
 import type { DurNs, TaiNs } from '../../time/types.js';
 import type { ClockConfirmation } from '../../verify/certificate/confirmation.js';
@@ -17,7 +17,7 @@ export interface OwnReading {
 export interface ReceiptClaim {
   readonly device: string;
   readonly sequence: number;
-  /** Everything that this client signed for the audit: the measurement must contain one of these statements. */
+  /** All statements that this client signed for the audit. The measurement must contain one of them. */
   readonly statements: readonly Uint8Array[];
 }
 
@@ -33,7 +33,7 @@ export interface VerifiedCertificate {
   readonly node: string;
   /** When the clock was measured. Unit: TAI ns. */
   readonly measuredAt: TaiNs;
-  /** Until then it is evidence for tokens; the permission to issue ends much earlier. Unit: TAI ns. */
+  /** The certificate is evidence for tokens until this instant; the permission to issue ends much earlier. Unit: TAI ns. */
   readonly evidenceUntil: TaiNs;
   /** The clock of the TSA − UTC(NICT) lies in [low, high]. Unit: ns. */
   readonly low: DurNs;
@@ -43,7 +43,7 @@ export interface VerifiedCertificate {
    * certificate does not say it.
    */
   readonly confirmation: ClockConfirmation | null;
-  /** How long it permits issuing, counted from the request of the audit. Unit: ns. */
+  /** How long the certificate permits issuing, counted from the request of the audit. Unit: ns. */
   readonly lease: DurNs;
   /** The receipt bundle as it was received: what an auditor verifies offline. */
   readonly receipt: Uint8Array;
@@ -67,7 +67,7 @@ export interface LinkFailure {
   readonly message: string;
   readonly retryable: boolean;
   readonly cause?: unknown;
-  /** The node is busy with other clients, and said when to come back. */
+  /** Set if the node is busy with other clients: the wait before a retry. */
   readonly retryAfter?: DurNs | null;
 }
 
@@ -79,14 +79,14 @@ export interface Survey {
 }
 
 export type ClientEvent =
-  /** So many ticks have passed since the last event of this kind. */
+  /** `ticks` is the number of ticks since the last event of this kind. */
   | { readonly kind: 'tick'; readonly ticks: number }
   | { readonly kind: 'received'; readonly link: number; readonly message: SessionResponse }
   /** The stream ended: with an error, or (null) because the node closed it. */
   | { readonly kind: 'linkLost'; readonly link: number; readonly failure: LinkFailure | null }
   | { readonly kind: 'stopStored'; readonly order: number }
   | { readonly kind: 'stopNotStored'; readonly order: number; readonly cause: unknown }
-  /** Whether the log that covers this stop order has gone through a recovery; null: the node did not say. */
+  /** `wasRecovered`: whether the log that covers this stop order has been through a recovery; null if the node did not say. */
   | {
       readonly kind: 'historyChecked';
       readonly link: number;
@@ -100,11 +100,11 @@ export type ClientEvent =
       readonly cause: unknown;
     }
   | ({ readonly kind: 'surveyed'; readonly node: string } & Survey)
-  /** How far its machine is; nothing is known of the node itself. */
+  /** The TCP round trip to the node's machine was measured. The node's own health is still unknown. */
   | { readonly kind: 'located'; readonly node: string; readonly roundTrip: DurNs }
   /** The node did not answer a survey in time. */
   | { readonly kind: 'unanswered'; readonly node: string }
-  /** Who uses the store beside this program; null: this program alone. */
+  /** `other` names another program that uses the store; null if there is none. */
   | { readonly kind: 'storeUser'; readonly other: string | null }
   | { readonly kind: 'close' };
 
@@ -115,7 +115,7 @@ export interface VerdictEvent {
   readonly outcome: OutcomeMessage;
 }
 
-/** What is reported to the program that embeds the SDK. */
+/** An event for the program that embeds the SDK. */
 export type ClientNotice =
   | { readonly kind: 'certificate'; readonly certificate: VerifiedCertificate }
   | { readonly kind: 'verdict'; readonly verdict: VerdictEvent }
@@ -138,7 +138,7 @@ export type Connection =
   | { readonly kind: 'connected'; readonly node: string; readonly site: string; readonly device: string }
   | { readonly kind: 'disconnected' };
 
-/** To be carried out in the order given, without waiting in between. */
+/** An effect of the state machine. Effects are carried out in the order given, without waiting in between. */
 export type ClientEffect =
   | { readonly kind: 'dial'; readonly link: number; readonly node: string }
   | { readonly kind: 'hangUp'; readonly link: number }
@@ -150,6 +150,6 @@ export type ClientEffect =
   | { readonly kind: 'checkHistory'; readonly link: number; readonly node: string; readonly order: number }
   /** Answered by `certificateStored` once it is durable, or by `certificateNotStored`. */
   | { readonly kind: 'storeCertificate'; readonly certificate: VerifiedCertificate }
-  /** Ask all nodes now; each comes back as `surveyed` or `unanswered`. */
+  /** Survey the nodes now. Each result comes back as `surveyed` or `unanswered`. */
   | { readonly kind: 'survey' }
   | { readonly kind: 'notify'; readonly notice: ClientNotice };

@@ -1,10 +1,9 @@
 /**
- * The interlock decides whether this TSA may issue a time-stamp now. Invariant: it is open only while the lease of a verified
- * pass runs, where that audit was requested after the last event that closed the interlock, and a session of this run has
- * confirmed that no stop order stands.
+ * The interlock decides whether this TSA may issue a time-stamp now. Invariant: it is open only while the lease of a verified pass runs,
+ * that audit was requested after the interlock last closed, and a session of this run has confirmed that no stop order is in force.
  *
- * Closing takes effect at once and needs no network; opening needs a session, an audit and a verification. A lease runs on the
- * monotonic clock from when the audit was requested, so that a slow answer makes it shorter, never longer.
+ * Closing takes effect at once and needs no network; opening needs a session, an audit and a verification. A lease runs on the monotonic
+ * clock from when the audit was requested, so a slow response makes it shorter, never longer.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -55,7 +54,7 @@ const remedies: Readonly<Record<ClosedCode, string>> = {
 export class InterlockClosedError extends Error {
   override readonly name = 'InterlockClosedError';
   readonly code: ClosedCode;
-  /** What happened in this case, for people. */
+  /** Human-readable description of what happened. */
   readonly reason: string;
   /** What to do about it. */
   readonly remedy: string;
@@ -71,7 +70,7 @@ export class InterlockClosedError extends Error {
 /** Permission to issue time-stamps, by the certificate of one audit: `device` and `sequence` name it. */
 export interface Permission {
   /**
-   * When it ends at the latest, on the clock of `process.hrtime.bigint()`. Whatever closes the interlock ends it at once: ask before
+   * The latest end of the permission, on the clock of `process.hrtime.bigint()`. Closing the interlock ends it at once, so check before
    * each token.
    */
   readonly until: MonoNs;
@@ -98,13 +97,13 @@ export interface LocalClocks {
 
 /** An order of the TAA that this TSA must not issue. */
 export interface Stop {
-  /** Leaf index of the order in the audit log; 0 while its node could not commit it yet. */
+  /** Leaf index of the order in the audit log; 0 until its node has committed it. */
   readonly order: number;
-  /** As given by the person who ordered it. */
+  /** The reason given by the person who ordered the stop. */
   readonly reason: string;
 }
 
-/** What the stop file held when the program started. */
+/** The contents of the stop file when the program started. */
 export type StoredStop =
   | { readonly kind: 'none' }
   | { readonly kind: 'stop'; readonly stop: Stop }
@@ -116,7 +115,7 @@ export interface VerifiedPass extends Pick<Permission, 'device' | 'sequence'> {
   /** When the audit was requested: the lease begins here. */
   readonly requestedAt: MonoNs;
   readonly lease: DurNs;
-  /** From then on, the time in a token is covered by the certificate. */
+  /** The certificate covers the time in a token from this instant on. */
   readonly coversFrom: MonoNs;
 }
 
@@ -125,7 +124,7 @@ interface Lease {
   readonly coversFrom: MonoNs;
 }
 
-/** How much the distance between uptime and monotonic clock may change before it counts as a jump. */
+/** How much the offset between uptime and monotonic clock may change before it counts as a jump. */
 export const JUMP_TOLERANCE: DurNs = durNs(50n * NS_PER_MS);
 /** A process that did not run for longer than this was frozen: it cannot know what happened in the meantime. */
 export const LONGEST_GAP: DurNs = durNs(10n * NS_PER_S);
@@ -145,13 +144,13 @@ export class Interlock {
   #epoch = 0;
   #stop: Stop | null;
   readonly #damaged: string | null;
-  /** A session of this run has confirmed that no stop order stands, and none has come since. */
+  /** A session of this run has confirmed that no stop order is in force, and none has come since. */
   #confirmed = false;
   #disagreement: string | null = null;
   #finished = false;
-  /** Oldest first: the one whose certificate covers tokens now, if there is one, then those that will soon. */
+  /** Leases, oldest first: the one whose certificate covers tokens now, if any, then those that soon will. */
   #leases: readonly Lease[] = [];
-  /** The last event that closed it: the reason that is shown unless a more important one stands. */
+  /** The last event that closed the interlock. It is shown as the reason unless a more important one applies. */
   #closed: { readonly code: ClosedCode; readonly reason: string } = {
     code: 'NOT_CONFIRMED',
     reason: 'no session since the program started: only the TAA knows whether a stop order stands',
@@ -160,12 +159,12 @@ export class Interlock {
   /** Uptime − monotonic clock: the narrowest interval that the readings so far allow. */
   #distance: Distance | null;
   #ticks = 0;
-  /** When the ticks began, by the earliest of the present group and by that of the group before it; null if there is none. */
+  /** Earliest estimate of when tick 0 fired, from the current and the previous group of ticks; null if there is none. */
   #began: bigint | null = null;
   #beganBefore: bigint | null = null;
-  /** Another program uses the store: this one could neither rely on its stop file nor keep its certificates apart. */
+  /** Another program that uses the store, or null. With a shared store, neither the stop file nor the certificates are reliable. */
   #otherUser: string | null = null;
-  /** A pass of that epoch waits for the disk, and why. */
+  /** Set while a pass of that epoch cannot be written to disk. */
   #unstored: { readonly epoch: number; readonly reason: string } | null = null;
   /** A jump that `takeJump` has not returned yet. */
   #jump: string | null = null;
@@ -177,7 +176,7 @@ export class Interlock {
     this.#distance = distanceOf(clocks);
   }
 
-  /** Grows whenever the interlock closes, except when a lease expires: an audit requested in an older epoch opens nothing. */
+  /** Increases whenever the interlock closes, except when a lease expires. An audit from an older epoch cannot open it. */
   get epoch(): number {
     return this.#epoch;
   }
@@ -186,10 +185,10 @@ export class Interlock {
     return this.#stop;
   }
 
-  /** A node says so in Welcome, from committed state: no stop stands, and any that stood was released. */
+  /** A node has confirmed in Welcome, from committed state, that no stop order is in force and any earlier one was released. */
   noneStands(): void {
     if (this.#stop !== null || !this.#confirmed) {
-      // An audit requested while the stop stood opens nothing.
+      // An audit requested while the stop was in force must not open the interlock.
       this.#close(
         'NOT_YET_AUDITED',
         'no stop order stands, but no audit has been passed since that was confirmed',
@@ -211,12 +210,9 @@ export class Interlock {
     this.#close('STOPPED', `stop order ${stop.order}: ${stop.reason}`);
   }
 
-  /**
-   * A node released a stop order. If that is not the one that stands, nothing changes.
-   * @returns whether a stop was released
-   */
+  /** Applies a node's release of a stop order, if it is the order in force. @returns whether a stop was released */
   stopReleased(order: number): boolean {
-    // 0: the order never got a number. Only one can stand.
+    // Order 0 never got a number. It matches any stop, because only one can be in force.
     if (this.#stop === null || (order !== 0 && order !== this.#stop.order)) return false;
     this.noneStands();
     return true;
@@ -239,21 +235,21 @@ export class Interlock {
     return lease !== undefined && lease.coversFrom <= now;
   }
 
-  /** @param other the program that uses the store; null: it is this one's alone */
+  /** @param other another program that uses the store; null if there is none */
   storeUsedBy(other: string | null): void {
     this.#otherUser = other;
     if (other !== null) this.#close('STORE_IN_USE', storeInUse(other));
   }
 
-  /** A pass would permit issuing if its certificate could be written: otherwise the network would be blamed. */
+  /** Notes that a pass could not be stored, so that the status blames the disk and not the network. */
   passNotStored(reason: string): void {
     this.#unstored = { epoch: this.#epoch, reason };
   }
 
-  /** The TSA's clock has no reading any more: what an earlier audit said of it does not count for the next reading. */
+  /** The TSA's clock has stopped giving readings. Earlier audits do not apply to its next reading. */
   clockLost(reason: string): void {
     if (this.#leases.length > 0) this.#close('CLOCK_UNREADABLE', reason);
-    // Already closed, for a reason that still stands. An audit that was requested before opens nothing all the same.
+    // The interlock is already closed and keeps its reason. The new epoch still invalidates audits requested earlier.
     else this.#epoch += 1;
   }
 
@@ -271,8 +267,8 @@ export class Interlock {
   }
 
   /**
-   * Distributed time contradicts itself, and the clock that follows it may be set anew. That also invalidates an audit requested since
-   * an earlier disagreement, so a new epoch begins in any case. Holds until `clockAgrees`.
+   * Closes the interlock until `clockAgrees`, because distributed time contradicts itself and the SDK's clock may be reset. A new epoch
+   * always begins, since audits requested after an earlier disagreement are invalid too.
    */
   timeContradicts(reason: string): void {
     this.#disagreement = reason;
@@ -311,7 +307,7 @@ export class Interlock {
     this.observe(clocks);
     const group = Math.floor(this.#ticks / TICKS_COMPARED);
     this.#ticks += ticks;
-    // Timers never run ahead, so each tick puts the beginning no earlier than the one before, unless the clock runs slow.
+    // Timers never fire ahead of schedule, so this estimate of the start can only move back if the monotonic clock runs slow.
     const began = clocks.after - cadence * BigInt(this.#ticks);
     if (this.#began === null || began < this.#began) this.#began = began;
     if (Math.floor(this.#ticks / TICKS_COMPARED) === group) return;
@@ -365,7 +361,7 @@ export class Interlock {
     throw new InterlockClosedError(status.code, status.reason);
   }
 
-  /** What keeps it closed regardless of audits, the most important reason first. */
+  /** The most important reason that keeps the interlock closed regardless of audits; null if there is none. */
   #barred(): { readonly code: ClosedCode; readonly reason: string } | null {
     if (this.#finished) return { code: 'CLIENT_CLOSED', reason: 'close() was called' };
     if (this.#otherUser !== null) return { code: 'STORE_IN_USE', reason: storeInUse(this.#otherUser) };
@@ -393,7 +389,7 @@ export class Interlock {
 
   #anomaly(clocks: LocalClocks): string | null {
     const { before, after } = this.#last;
-    // Equal is no anomaly: the same reading may be passed in twice.
+    // Equal values are allowed, because the same reading may be passed in twice.
     if (clocks.before < before || clocks.after < after || clocks.after < clocks.before) {
       return 'the monotonic clock went backwards';
     }
@@ -405,7 +401,7 @@ export class Interlock {
     const behind = this.#distance.low - now.high;
     if (ahead > JUMP_TOLERANCE) return `this machine was suspended for about ${milliseconds(ahead)}`;
     if (behind > JUMP_TOLERANCE) return `the monotonic clock jumped ahead by ${milliseconds(behind)}`;
-    // Only narrowed, never moved: many small suspends, each below the tolerance, add up and are found.
+    // The interval is only narrowed, never moved, so that many small suspends below the tolerance add up and are detected.
     if (ahead <= 0n && behind <= 0n) this.#distance = intersection(this.#distance, now);
     return null;
   }

@@ -1,6 +1,6 @@
 /**
- * The connection to one node at a time: dials the best one, waits for one that is busy, and goes on to another when it fails.
- * Invariant: while another program uses the store, there is none.
+ * The connection to one node at a time: dials the best node, waits for a busy one, and fails over to another. Invariant: there is no
+ * connection while another program uses the store.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -17,21 +17,18 @@ import type { LinkFailure } from './events.js';
 import { NodeWatch } from './node-watch.js';
 import type { TimeQueries } from './time-queries.js';
 
-/** A node that has not sent Welcome by then is left for another. Covers the handshakes and one commit. */
+/** Timeout for Welcome, after which another node is tried. It covers the handshakes and one commit. */
 const WELCOME_PATIENCE: DurNs = durNs(3n * NS_PER_S);
-/** Doubled so many times while no node opens a session: what takes long on all nodes would otherwise be begun again and again. */
+/** The timeout doubles up to this many times while no node opens a session, so that a slow cluster is not retried for ever. */
 const WELCOME_DOUBLINGS = 3;
-/**
- * In the line before a node this long, if another one may have a shorter line; so long if none has. To go elsewhere costs both sides
- * a handshake.
- */
+/** Longest wait in a node's admission queue if another node is available, and if none is. Switching costs both sides a handshake. */
 const PATIENCE_IN_LINE: DurNs = durNs(10n * NS_PER_S);
 const LONGEST_IN_LINE: DurNs = durNs(60n * NS_PER_S);
-/** A node in whose line this client is may need so many times as long as it expects (proto/taa/v1/time.proto, InLine). */
+/** A node that has queued this client may take this multiple of its expected wait (proto/taa/v1/time.proto, InLine). */
 const TIMES_EXPECTED = 4n;
-/** A busy node is waited for this long: another one would cost a handshake, and has the same crowd before it. */
+/** Longest wait for a busy node. Another node would cost a handshake, and is probably just as busy. */
 const WORTH_WAITING: DurNs = durNs(2n * NS_PER_S);
-/** Being told to come back later is no error, unless it goes on for this long. */
+/** Requests to retry later are reported as an error only once they have gone on for this long. */
 const BUSY_PATIENCE: DurNs = durNs(10n * NS_PER_S);
 /**
  * Shortest time between two moves to a nearer node: each session is a record in the log, and a near node that keeps failing
@@ -56,20 +53,20 @@ interface Opening {
   readonly kind: 'opening';
   readonly id: number;
   readonly node: string;
-  /** By `Greeting.cadence`: time in which this program did not run does not count. */
+  /** Ticks waited so far. Counting ticks excludes time in which this program did not run. */
   ticks: number;
-  /** The node said that this client's turn comes: it needs no longer than this. */
+  /** Timeout while the node has this client in its admission queue; null if it is not queued. */
   inLineFor: DurNs | null;
 }
 
 /** How this client presents itself to each node. */
 export interface Greeting {
-  /** Random, of this run of the program. */
+  /** Random id of this run of the program. */
   readonly run: Uint8Array;
   readonly software: string;
   /** Length of a tick. */
   readonly cadence: DurNs;
-  /** The stop order that this client obeys. */
+  /** The stop order in force at this client, or null. */
   readonly stop: () => StopOrderMessage | null;
 }
 
@@ -78,15 +75,15 @@ export class NodeLink {
   readonly #endpoints: Endpoints;
   readonly #effects: Effects;
   #state: { readonly kind: 'none' } | Opening | LiveSession = { kind: 'none' };
-  /** How many were dialled: the id of the last one. */
+  /** Number of links dialled so far, which is also the id of the last one. */
   #links = 0;
   /** Nodes that did not open a session in time, since the last one that did. */
   #unopened = 0;
-  /** Since when nodes are too busy for this client; `told` as an error. */
+  /** Since when nodes have been too busy for this client; `told` is set once that was reported as an error. */
   #busy: { readonly since: MonoNs; told: boolean } | null = null;
-  /** A busy node is waited for until then, and no other one dialled. */
+  /** Until this instant the client waits for a busy node and dials no other. */
   #waitUntil: MonoNs | null = null;
-  /** When it last moved to a nearer node. */
+  /** When the client last moved to a nearer node. */
   #movedAt: MonoNs | null = null;
   /** No other program uses the store. */
   #isAlone = true;
@@ -101,7 +98,7 @@ export class NodeLink {
     return this.#state.kind === 'live' ? this.#state : null;
   }
 
-  /** Whether that is the link of now, and not an earlier one. */
+  /** Whether `id` is the current link, not an earlier one. */
   isCurrent(id: number): boolean {
     return this.#state.kind !== 'none' && this.#state.id === id;
   }
@@ -112,7 +109,7 @@ export class NodeLink {
     return (this.#waitUntil === null || now >= this.#waitUntil) && this.#endpoints.next(now).at <= now;
   }
 
-  /** While there is no session. */
+  /** Dials or checks the Welcome timeout. Called only while there is no session. */
   tick(ticks: number, now: MonoNs): void {
     const link = this.#state;
     if (link.kind === 'none') this.#dialIfDue(now);
@@ -123,7 +120,7 @@ export class NodeLink {
     this.leave(now, 'DEADLINE_EXCEEDED', `${link.node} did not open the session in time`);
   }
 
-  /** Many clients connect at the same time. @param expected time until this one's turn */
+  /** The node has put this client in its admission queue. @param expected the node's estimate of the wait */
   inLine(expected: DurNs): void {
     const link = this.#state;
     if (link.kind !== 'opening') return;
@@ -133,7 +130,7 @@ export class NodeLink {
       this.#effects.error('OVERLOADED', `many clients connect to ${link.node} at the same time`, true);
   }
 
-  /** @returns the session, or null if the node is not the one that was dialled, and was left */
+  /** @returns the session; null if a different node than the dialled one answered, in which case the client leaves it */
   welcomed(
     { node, site, device, policy }: Extract<SessionResponse, { readonly kind: 'welcome' }>,
     queries: TimeQueries,
@@ -194,7 +191,7 @@ export class NodeLink {
     this.#goElsewhere(node, now, successor);
   }
 
-  /** A nearer node gives narrower intervals, and the nearest one may only have been restarted. */
+  /** Moves to a clearly nearer node, which gives narrower intervals. The nearest node may have been left only because it restarted. */
   moveNearer(now: MonoNs): void {
     if (this.#movedAt !== null && now - this.#movedAt < BETWEEN_MOVES) return;
     const nearer = this.#endpoints.nearer(now);
@@ -204,7 +201,7 @@ export class NodeLink {
     this.#dial(nearer, now);
   }
 
-  /** Two programs with one store would take each other's stop orders for their own: only one has a session. */
+  /** Disconnects while another program uses the store, because the two would confuse their stop orders. */
   storeUsed(isAlone: boolean): void {
     this.#isAlone = isAlone;
     if (isAlone || this.#state.kind === 'none') return;

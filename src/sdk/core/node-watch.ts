@@ -1,7 +1,7 @@
 /**
- * Decides when the node of a session is left for another. Invariant: a node that says it cannot certify is left only for one that
- * has said since then that it can. Older answers do not count: perhaps the whole site is cut off, and then there is no way back,
- * because a session begins with a commit, for which a node without quorum cannot be used.
+ * Decides when to leave the node of a session for another. Invariant: a node that cannot certify is left only for one that has since
+ * reported that it can. Older reports do not count: the whole site may be cut off, and the client could not return, because opening a
+ * session needs a commit and therefore a quorum.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -9,13 +9,13 @@ import { NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { ErrorReason } from '../../wire/reasons.js';
 import type { Endpoints } from './endpoints.js';
 
-/** How long a node may be without time or unable to certify before another is looked for. */
+/** How long a node may be without time or unable to certify before the client searches for another. */
 const UNFIT_PATIENCE: DurNs = durNs(NS_PER_S);
-/** Interval at which the other nodes are asked while one is looked for. */
+/** Interval between surveys of the other nodes during a search. */
 const LOOK_AGAIN: DurNs = durNs(2n * NS_PER_S);
-/** A fit node has answered by then. */
+/** Time within which a fit node answers a survey. */
 const ANSWERED_BY: DurNs = durNs(NS_PER_S);
-/** A node that says it can certify, but makes no progress, is left after this even if no other answers: its session may be stuck. */
+/** A node that claims to be fit but makes no progress is left after this time even if no other answers, since its session may be stuck. */
 const LOOK_IN_VAIN: DurNs = durNs(5n * NS_PER_S);
 
 export type Advice =
@@ -35,7 +35,7 @@ export class NodeWatch {
   readonly #endpoints: Endpoints;
   /** Null while the node has time and can certify. */
   #unfit: { readonly since: MonoNs; readonly reason: ErrorReason; told: boolean } | null = null;
-  /** Since when another node is looked for, and when the others are asked next; null while all is well. */
+  /** When the search for another node began, and when the next survey is due; null while there is no search. */
   #looking: { readonly since: MonoNs; askAt: MonoNs } | null = null;
 
   constructor(node: string, endpoints: Endpoints) {
@@ -43,15 +43,15 @@ export class NodeWatch {
     this.#endpoints = endpoints;
   }
 
-  /** The node has time and can certify, and no other is looked for. */
+  /** True if the node has time and can certify, and no search is in progress. */
   get isContent(): boolean {
     return this.#unfit === null && this.#looking === null;
   }
 
   /**
-   * With the time, the node said whether it can certify.
+   * Records whether the node can certify, as stated in its time response.
    * @param reason why it cannot; null if it can
-   * @returns whether it can again
+   * @returns whether the node has just recovered
    */
   judged(reason: ErrorReason | null, now: MonoNs): boolean {
     const couldNot = this.#unfit !== null;
@@ -60,7 +60,7 @@ export class NodeWatch {
     return couldNot && reason === null;
   }
 
-  /** @param stalled it makes no progress with an audit */
+  /** @param stalled the node makes no progress with an audit */
   advice(stalled: boolean, now: MonoNs): Advice {
     const why = this.#shortcoming(stalled, now);
     if (why === null) {
@@ -78,12 +78,11 @@ export class NodeWatch {
     return { kind: 'survey' };
   }
 
-  /** Stops looking for another node. */
   holdOn(): void {
     this.#looking = null;
   }
 
-  /** Why this node cannot certify, once it is known that no other can either; returned once, otherwise null. */
+  /** Returns why this node cannot certify, once it is known that no other can either. Returned once; otherwise null. */
   newTrouble(now: MonoNs): ErrorReason | null {
     if (this.#unfit === null || this.#unfit.told || this.#looking === null) return null;
     if (now - this.#looking.since <= ANSWERED_BY) return null;

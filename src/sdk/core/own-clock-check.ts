@@ -1,6 +1,6 @@
 /**
- * Looks at the TSA's own clock between two audits: it must have a reading, and be within the policy's limit of distributed time.
- * Otherwise the interlock closes at once, however long its lease still runs.
+ * Checks the TSA's own clock between audits: it must have a reading, and be within the policy's limit of distributed time. Otherwise the
+ * interlock closes at once, however long its lease still runs.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -15,9 +15,9 @@ export class OwnClockCheck {
   readonly #distributed: DisciplinedClock;
   readonly #interlock: Interlock;
   readonly #audits: AuditCourse;
-  /** How far the TSA's clock may be from distributed time; null while that rests on a single answer or none. */
+  /** How far the TSA's clock may be from distributed time; null while distributed time rests on fewer than two responses. */
   #limit: DurNs | null = null;
-  /** The TSA's clock had a reading when it was last looked at. */
+  /** Whether the TSA's clock had a reading at the last check. */
   #hadReading = false;
 
   constructor(
@@ -32,12 +32,12 @@ export class OwnClockCheck {
     this.#audits = audits;
   }
 
-  /** @param limit of the policy; null: distributed time has to be learned anew */
+  /** @param limit the policy's limit; null while distributed time is being acquired anew */
   setLimit(limit: DurNs | null): void {
     this.#limit = limit;
   }
 
-  /** Also called while no node answers: the interval of distributed time only grows. */
+  /** Compares the TSA's clock with distributed time. This is valid even while no node answers, since the interval then only grows. */
   compare(now: MonoNs): void {
     const own = this.#ownClock();
     this.#lookForReading(own !== null, now);
@@ -58,7 +58,7 @@ export class OwnClockCheck {
     );
   }
 
-  /** Without a reading there is nothing that an audit could vouch for. */
+  /** Closes the interlock when the clock stops giving readings, and requests an audit when it resumes. */
   #lookForReading(hasReading: boolean, now: MonoNs): void {
     const had = this.#hadReading;
     this.#hadReading = hasReading;
@@ -68,7 +68,7 @@ export class OwnClockCheck {
       return;
     }
     this.#interlock.clockLost('the clock of this TSA gives no time');
-    // An audit that was requested before could open nothing any more.
+    // An audit requested earlier can no longer open the interlock.
     if (this.#audits.underWay !== null) this.#audits.abandon(now);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What a pass has to go through before it permits anything: its receipt is verified, then stored, and only then does the interlock
- * open. No permission without evidence on disk.
+ * Processes a passed audit: its receipt is verified, then stored, and only then does the interlock open. So there is never a permission
+ * without evidence on disk.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -83,8 +83,8 @@ export class PassEvidence {
   }
 
   /**
-   * The start of the next full second after the measurement: a token may give its time in whole seconds, and the start of the current
-   * one lies before the evidence.
+   * The start of the first full second after the measurement. A token may state whole seconds only, and the start of the current second
+   * precedes the evidence.
    */
   #coversFrom({ measuredAt }: VerifiedCertificate, now: MonoNs): MonoNs {
     const own = this.#ports.ownClock();

@@ -21,10 +21,7 @@ export class ReceiptRefusedError extends Error {
   readonly code = 'VERIFICATION_FAILED';
 }
 
-/**
- * Verifies a stored receipt, of whatever audit.
- * @throws ReceiptRefusedError
- */
+/** Verifies a stored receipt of any audit. @throws ReceiptRefusedError */
 export function readReceipt(
   receipt: Uint8Array,
   trust: BundleTrust,

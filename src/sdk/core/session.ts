@@ -1,15 +1,14 @@
 /**
- * The client as one state machine: events in, effects out. It keeps a session with one node, learns the time, has the
- * TSA's clock audited, verifies the receipts, and controls the interlock. This file receives the events, and gives each part its turn:
+ * The client as one state machine: events in, effects out. It keeps a session with one node, learns the time, has the TSA's clock audited,
+ * verifies the receipts, and controls the interlock. This file dispatches events to the components:
  *
  * - ./node-link.ts: which node the client is connected to
  * - ./audit-exchange.ts: the messages of an audit; ./pass-evidence.ts: the receipt of a pass
  * - ./own-clock-check.ts: the TSA's clock between two audits
- * - ./stop-keeper.ts: stop orders; ./interlock.ts: whether the TSA may issue
+ * - ./stop-orders.ts: stop orders; ./interlock.ts: whether the TSA may issue
  *
- * Invariants: T2 is read before anything else is done with a probe, T3 right before the answer is sent. A stop order closes
- * the interlock before it is stored, and is acknowledged only once it is stored. A pass opens the interlock only once its receipt
- * is verified and stored: no permission without evidence on disk.
+ * Invariants: T2 is read before anything else is done with a probe, T3 right before the reply is sent. A stop order closes the interlock
+ * before it is stored, and is acknowledged only once it is stored. A pass opens the interlock only once its receipt is verified and stored.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -39,13 +38,13 @@ export interface SessionSettings {
   readonly nodes: readonly string[];
   /** Planned time between two audits; null: as the policy says. */
   readonly auditEvery: DurNs | null;
-  /** The time of the tokens is not distributed time. */
+  /** True if tokens take their time from the TSA's own clock, not from distributed time. */
   readonly hasOwnClock: boolean;
   /** Length of a tick. */
   readonly cadence: DurNs;
 }
 
-/** After so many ticks, a client looks at everything: clocks may disagree, and nodes fall silent. */
+/** The client runs all its checks at least every this many ticks, to find clock disagreements and silent nodes. */
 const TICKS_OF_WAITING = 5;
 const TICKS_AT_REST = 20;
 
@@ -103,9 +102,8 @@ export class ClientSession {
   }
 
   /**
-   * Whether a time-stamp may be issued now. The TSA's clock is looked at once more: the token will say what it says now, not
-   * what it said at the last tick.
-   * @throws InterlockClosedError
+   * Checks that a time-stamp may be issued now. The TSA's clock is checked again, because the token will carry its current time, not that
+   * of the last tick. @throws InterlockClosedError
    */
   assertMayIssue(): Permission {
     const clocks = this.#ports.clocks();
@@ -127,12 +125,11 @@ export class ClientSession {
   }
 
   /**
-   * Whether a tick matters. Hundreds of clients in one program would otherwise do little else than look whether there is
-   * something to do.
-   * @param ticks since the last one that was handled
+   * Whether this tick needs handling. Skipping idle ticks saves much work in a program with hundreds of clients.
+   * @param ticks number of ticks since the last one that was handled
    */
   isDue(ticks: number, clocks: LocalClocks): boolean {
-    // The time may be asked for at any moment, and is wrong after a jump.
+    // A jump is handled at once, because the program may read the time at any moment.
     if (ticks >= (this.#isAtRest() ? TICKS_AT_REST : TICKS_OF_WAITING) || this.#interlock.hasJumped(clocks))
       return true;
     const now = clocks.after;
@@ -141,18 +138,21 @@ export class ClientSession {
     const { queries, askAgainAt } = session;
     if (this.#mayAskTheTime(queries, now) || this.#course.due(now)) return true;
     if (askAgainAt !== null && askAgainAt <= now) return true;
-    // Somebody may wait until the interlock opens, or rely on hearing that it has closed.
+    // Report promptly when the interlock opens or closes, because the program may be waiting for that.
     return this.#shown.open ? this.#shown.permission.until <= now : this.#interlock.mayOpen(now);
   }
 
-  /** All is well, and nobody has to answer. A clock of the TSA's own is watched more closely. */
+  /**
+   * Whether the session is healthy and no response is pending. A client with its own clock is never idle, so that the clock is checked more
+   * often.
+   */
   #isAtRest(): boolean {
     const { session } = this.#link;
     if (session === null || !this.#shown.open || this.#settings.hasOwnClock) return false;
     return this.#course.underWay === null && session.queries.areAnswered && session.watch.isContent;
   }
 
-  /** A clock that is corrected while it is measured contradicts itself. */
+  /** No time query is sent during a measurement, because a correction would make the readings inconsistent. */
   #mayAskTheTime(queries: TimeQueries, now: MonoNs): boolean {
     return queries.due(now) && !this.#course.isMeasured;
   }
@@ -224,7 +224,7 @@ export class ClientSession {
     else this.#keepSession(session, now);
   }
 
-  /** The interlock may have found it earlier, when the program called `assertMayIssue`. */
+  /** Reacts to a clock jump, which the interlock may have found earlier, during `assertMayIssue`. */
   #learnOfJump(now: MonoNs): void {
     const found = this.#interlock.takeJump();
     if (found === null) return;
@@ -237,7 +237,7 @@ export class ClientSession {
 
   #keepSession(session: LiveSession, now: MonoNs): void {
     const { node, queries } = session;
-    // If the connection is dead, its keepalive ends it.
+    // The client stays with the only node that knows of a stop order. If that connection is dead, its keepalive ends it.
     if (!this.#stops.isKnownHereAlone && queries.silent(now)) {
       this.#link.leave(now, 'DEADLINE_EXCEEDED', `${node} does not answer time queries`);
       return;
@@ -255,7 +255,7 @@ export class ClientSession {
   #leftForBetter({ node, policy, watch }: LiveSession, now: MonoNs): boolean {
     const stalled = this.#course.stalled(policy, now);
     if (this.#stops.isKnownHereAlone) {
-      // An audit from before the stop permits nothing.
+      // An audit requested before the stop cannot open the interlock.
       if (stalled) this.#course.abandon(now);
       watch.holdOn();
       return false;
@@ -314,7 +314,7 @@ export class ClientSession {
       case 'stopRelease':
         this.#released(message.order, now);
         break;
-      case 'notice': // for the program, and not for the session: see ../notice-box.ts
+      case 'notice': // handled outside the session, in ../notice-inbox.ts
         break;
     }
   }
@@ -335,7 +335,7 @@ export class ClientSession {
     const { stop } = this.#interlock;
     if (stop === null) this.#interlock.noneStands();
     else if (released !== null) this.#released(released, now);
-    // Nodes of earlier releases do not name released stops. Their silence is a release only if no records were ever lost.
+    // Older nodes do not name released stops. Their silence counts as a release only if no records were ever lost.
     else this.#effects.add({ kind: 'checkHistory', link, node, order: stop.order });
   }
 
@@ -403,12 +403,12 @@ export class ClientSession {
   }
 }
 
-/** A renewed permission is no change of state; another reason for being closed is. */
+/** A renewed permission does not count as a change of status; a different reason for being closed does. */
 function sameStatus(a: InterlockStatus, b: InterlockStatus): boolean {
   if (a.open || b.open) return a.open === b.open;
   return a.code === b.code && a.reason === b.reason;
 }
 
-/** The only events that still count after `close`: certificates that are being written. */
+/** Only the results of certificate writes are still handled after `close`. */
 const isAboutStoring = ({ kind }: ClientEvent): boolean =>
   kind === 'certificateStored' || kind === 'certificateNotStored';

@@ -1,6 +1,6 @@
 /**
- * Keeps stop orders durable. Invariant: an order closes the interlock at once, is acknowledged only once it is on disk, and
- * is removed from disk only after a node has confirmed its release.
+ * Handles stop orders and keeps them durable. Invariant: an order closes the interlock at once, is acknowledged only once it is on disk,
+ * and is removed from disk only after a node has confirmed its release.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -10,12 +10,12 @@ import type { Interlock, Stop, StoredStop } from './interlock.js';
 /** Pause before a stop that could not be stored is written again. */
 const STORE_RETRY: DurNs = durNs(NS_PER_S);
 
-/** What the keeper lets the client do. */
+/** The actions that the handler asks the client to carry out. */
 export interface StopActions {
   readonly store: (stop: Stop) => void;
   readonly clear: () => void;
   readonly acknowledge: (order: number) => void;
-  /** The stop that stands now, or null after a release. */
+  /** Called with the stop now in force, or with null after a release. */
   readonly changed: (stop: Stop | null) => void;
 }
 
@@ -37,14 +37,14 @@ export class StopKeeper {
   }
 
   /**
-   * The stop order that stands has no number, because the node of this session could not commit it yet. Any other node would say
-   * that no stop stands, and thereby lift it.
+   * Whether only the current node knows the stop order, because it could not commit it yet. Any other node would report that there is no
+   * stop, and so lift it.
    */
   get isKnownHereAlone(): boolean {
     return this.#interlock.stop?.order === 0;
   }
 
-  /** A node sent a stop order, or named the one that stands when a session began. */
+  /** A node sent a stop order, or named the one in force when a session began. */
   ordered(stop: Stop): void {
     const known = this.#interlock.stop?.order === stop.order;
     if (!known) {
@@ -90,7 +90,7 @@ export class StopKeeper {
     this.#actions.store(stop);
   }
 
-  /** After a crash before the file is removed, the stop stands until the next Welcome names it as released. */
+  /** Clears the stop. After a crash before the file is removed, the stop remains until the next Welcome names it as released. */
   #forget(): void {
     this.#stored = { kind: 'no' };
     this.#actions.clear();

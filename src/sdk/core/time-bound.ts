@@ -1,9 +1,9 @@
 /**
- * What the exchanges with nodes prove about the true time: an interval that contains it, provided that the intervals of the nodes
- * do and that the rate error of this machine's monotonic clock is within the assumed bound.
+ * Computes an interval that contains the true time from the exchanges with nodes. It holds if the nodes' intervals do, and if the rate
+ * error of this machine's monotonic clock is within the assumed bound.
  *
  * Invariant: the interval at a monotonic instant is the intersection of the intervals that each exchange allows there. An empty
- * intersection proves that one of the assumptions is wrong; then only the newest exchange is kept.
+ * intersection proves that an assumption is wrong; then only the newest exchange is kept.
  */
 
 import type { DurNs, MonoNs, TaiInterval, TaiNs } from '../../time/types.js';

@@ -1,6 +1,6 @@
 /**
- * The time queries of one session: when to send one, which query an answer belongs to, and whether the node still answers. Time
- * needs no consensus, so that a healthy node answers at once: one that does not is left for another.
+ * The time queries of one session: when to send one, which query a response belongs to, and whether the node still answers. Time needs no
+ * consensus, so a healthy node answers at once; one that does not is left for another.
  */
 
 import type { DurNs, MonoNs } from '../../time/types.js';
@@ -12,14 +12,14 @@ import type { DisciplinedClock } from './disciplined-clock.js';
 import type { ExchangeResult } from './time-bound.js';
 
 /**
- * The first queries of a session follow each other quickly, so that time can be served soon. One more would correct the clock in the
- * middle of its first audit, which would then contradict itself.
+ * The first queries of a session are sent in a burst, so that time can be served soon. One more would correct the clock during its first
+ * audit and make the readings inconsistent.
  */
 const BURST = EXCHANGES_NEEDED;
 const BURST_SPACING: DurNs = durNs(60n * NS_PER_MS);
 const SHORTEST_SPACING: DurNs = durNs(250n * NS_PER_MS);
 const LONGEST_SPACING: DurNs = durNs(4n * NS_PER_S);
-/** If the TSA has a clock of its own, the answers only watch over that and over the node, and need not make distributed time as exact. */
+/** Longest spacing if the TSA has its own clock. Queries then only monitor that clock and the node, and need less precision. */
 const LONGEST_WATCHING: DurNs = durNs(10n * NS_PER_S);
 const SHORTEST_PATIENCE: DurNs = durNs(NS_PER_S);
 const LONGEST_PATIENCE: DurNs = durNs(5n * NS_PER_S);
@@ -39,7 +39,7 @@ export class TimeQueries {
 
   /**
    * @param auditEvery planned time between two audits: the shorter it is, the sooner a silent node is left
-   * @param isWatching the time of the tokens does not come from here
+   * @param isMonitoringOnly tokens take their time from the TSA's own clock
    */
   constructor(clock: DisciplinedClock, auditEvery: DurNs, isWatching: boolean, now: MonoNs) {
     this.#clock = clock;
@@ -80,7 +80,7 @@ export class TimeQueries {
     return false;
   }
 
-  /** The time has to be learned anew: the next queries follow each other quickly. */
+  /** Sends the next queries in a burst, because the time has to be acquired anew. */
   hurry(now: MonoNs): void {
     this.#asked = 1;
     this.#next = now;

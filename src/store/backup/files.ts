@@ -1,17 +1,17 @@
 /**
- * A backup: ordinary files, the same from every node and engine, which any tool can copy.
+ * The layout of a backup: ordinary files that any tool can copy, the same from every node and engine.
  *
- *   FORMAT                            "taa-backup 1"
- *   genesis
- *   head                              where it ends, and the state there (./head.ts). Without it there is no backup yet
- *   tile/entries/N, tile/L/N          full bundles and tiles, with the paths and bytes of C2SP tlog-tiles
- *   checkpoints/N                     the published checkpoints of 4,096 sizes: a list of signed notes in CBOR, then its SHA-256
- *   bodies/, documents/<hash>.<salt>  as they were sent
- *   keys/NODE/                        only if asked for (src/host/backup/keys.ts), with their checksums in SHA256SUMS
- *   lock/                             an empty database, which keeps a second writer out
+ *    FORMAT                            "taa-backup 1"
+ *    genesis
+ *    head                              the backup's end and the state there (./head.ts); written last
+ *    tile/entries/N, tile/L/N          full bundles and tiles, with the paths and bytes of C2SP tlog-tiles
+ *    checkpoints/N                     the checkpoints of 4,096 sizes: a CBOR list of signed notes, then its SHA-256
+ *    bodies/, documents/<hash>.<salt>  as they were sent
+ *    keys/NODE/                        optional (src/host/backup/keys.ts), with checksums in SHA256SUMS
+ *    lock/                             an empty database, which keeps a second writer out
  *
- * Nothing that a head speaks of changes, but for the last file of checkpoints, which grows. What lies beyond the head, because a run was
- * interrupted, does not count.
+ * Without `head` there is no backup yet. Files that a head refers to never change, except the last checkpoint file, which grows. Anything
+ * beyond the head was left by an interrupted run and is ignored.
  */
 
 import { readdir, readFile } from 'node:fs/promises';
@@ -35,7 +35,7 @@ export interface SizedNote {
   readonly note: Uint8Array;
 }
 
-/** Sizes of the tree whose checkpoints share a file. */
+/** The number of consecutive tree sizes whose checkpoints share a file. */
 export const PACK_SIZES = 4_096;
 export const packOf = (size: number): number => Math.floor((size - 1) / PACK_SIZES);
 export const packPath = (pack: number): string => `checkpoints/${String(pack).padStart(8, '0')}`;
@@ -71,7 +71,7 @@ export const saltedPath = (kind: SaltedKind, name: SaltedName): string => `${kin
 export const isContentOf = ({ hash, salt }: SaltedName, bytes: Uint8Array): boolean =>
   checkBody({ hash, salt, bytes });
 
-/** The whole files in a directory of documents or bodies, by their hashes in hexadecimal. */
+/** The complete files in a directory of documents or bodies, by hexadecimal hash. */
 export async function saltedIn(directory: string): Promise<ReadonlyMap<string, SaltedName>> {
   const found = new Map<string, SaltedName>();
   for (const name of await namesIn(directory)) {
@@ -82,7 +82,7 @@ export async function saltedIn(directory: string): Promise<ReadonlyMap<string, S
   return found;
 }
 
-/** None if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
+/** Empty if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
 export async function namesIn(directory: string): Promise<readonly string[]> {
   try {
     return await readdir(directory);
@@ -118,7 +118,7 @@ export async function hasFormat(path: string): Promise<boolean> {
   );
 }
 
-/** A genesis that does not verify is damage, and not that of another cluster. @throws StoreError BACKUP_DAMAGED */
+/** A genesis that does not verify is reported as damage, not as belonging to another cluster. @throws StoreError BACKUP_DAMAGED */
 export function requireSoundGenesis(path: string, genesis: Uint8Array): void {
   try {
     verifyGenesis(genesis, nodeVerifier);

@@ -1,6 +1,6 @@
 /**
- * The file `head` of a backup: all that changes from one run to the next, so that one rename replaces a backup by its successor. A map
- * in CBOR, followed by its SHA-256. That finds what disks and copies do; against a forger stands the checkpoint
+ * The `head` file of a backup. It holds everything that changes between runs, so that one rename replaces a backup by its successor. It is
+ * a CBOR map followed by its SHA-256, which detects accidental damage; the checkpoint protects against forgery
  * (src/node/catch-up/published-state.ts).
  */
 
@@ -12,7 +12,7 @@ import { sha256 } from '../../base/crypto.js';
 import { logIndex, term, type Entry } from '../../raft/types.js';
 import { decodeImage, encodeImage } from '../ledger/values.js';
 
-/** Of a document or a detached body. */
+/** The name of a document or a detached body. */
 export interface SaltedName {
   /** SHA-256(salt ‖ contents). */
   readonly hash: Uint8Array;
@@ -20,15 +20,15 @@ export interface SaltedName {
 }
 
 export interface BackupHead {
-  /** Whose ledger was copied. Any node's is the same. */
+  /** The node whose ledger was copied. All nodes have the same ledger. */
   readonly node: string;
   /** The published checkpoint with which the backup ends, as a signed note. */
   readonly checkpoint: Uint8Array;
   /** Tree and state at that checkpoint. */
   readonly image: LedgerImage;
-  /** The last snapshot that a record proves (src/audit/kept-snapshot.ts); null: the birth stands for it. */
+  /** The last snapshot that a record proves (src/audit/kept-snapshot.ts); null if a replay starts from the genesis. */
   readonly kept: Uint8Array | null;
-  /** Those of the consensus log that lead from the snapshot to the image. */
+  /** The consensus log entries that lead from the snapshot to the image. */
   readonly entries: readonly Entry[];
   readonly bodies: readonly SaltedName[];
   readonly documents: readonly SaltedName[];
@@ -37,7 +37,7 @@ export interface BackupHead {
 const VERSION = 1;
 const HASH = 32;
 const SALT = 16;
-/** Generous, because the replicated state is inside twice; still a bound. */
+/** The size limit is generous, because the head contains the replicated state twice. */
 const LIMITS = { maxBytes: 2 ** 31 - 1, maxDepth: 4 };
 
 export const fileNameOf = ({ hash, salt }: SaltedName): string => `${hexOf(hash)}.${hexOf(salt)}`;

@@ -1,4 +1,4 @@
-/** A backup (./files.ts), read like the ledger and the consensus log of a node. Nothing is written, and nothing is proven here. */
+/** Reads a backup (./files.ts) through the interfaces of a node's ledger and consensus log. It writes nothing and verifies no proofs. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ export class Backup {
   readonly genesis: Uint8Array;
   readonly head: BackupHead;
   readonly #bodies: ReadonlyMap<string, SaltedName>;
-  /** The one that was read last: checkpoints are asked for one after the other. */
+  /** Caches the checkpoint file that was read last, because checkpoints are requested in order. */
   #pack: { readonly number: number; readonly notes: readonly SizedNote[] } | null = null;
 
   private constructor(path: string, genesis: Uint8Array, head: BackupHead) {
@@ -45,7 +45,10 @@ export class Backup {
     this.#bodies = new Map(head.bodies.map((name) => [hexOf(name.hash), name]));
   }
 
-  /** @param headFile another one only for a writer, before that takes its place @throws StoreError */
+  /**
+   * @param headFile lets a writer open a new head before it replaces `head`
+   * @throws StoreError
+   */
   static async open(path: string, headFile = 'head'): Promise<Backup> {
     const isMarked = await hasFormat(path);
     const bytes = await contentsOf(join(path, headFile));
@@ -77,7 +80,7 @@ export class Backup {
     newestCheckpoint: (done) => done(null, this.head.checkpoint),
   };
 
-  /** Only committed entries, and no vote. */
+  /** Holds only committed entries, and no vote. */
   readonly log: Pick<RaftLogStore, 'load' | 'read'> = {
     load: (done) => {
       const { entries, image } = this.head;
@@ -91,7 +94,7 @@ export class Backup {
           .map((entry) => ({ firstIndex: entry.index, term: entry.term })),
       });
     },
-    // They are in memory anyway.
+    // The byte limit is ignored, because the entries are in memory anyway.
     read: (from, to, _maxBytes, done) =>
       done(
         null,
@@ -99,7 +102,7 @@ export class Backup {
       ),
   };
 
-  /** Those of one file that count. @throws StoreError BACKUP_DAMAGED */
+  /** The checkpoints in one file, without those beyond the head. @throws StoreError BACKUP_DAMAGED */
   async checkpoints(pack: number): Promise<readonly SizedNote[]> {
     if (this.#pack?.number === pack) return this.#pack.notes;
     const bytes = await this.#required(packPath(pack));

@@ -1,8 +1,8 @@
 /**
- * Writes a backup (./files.ts). Order of a run, and what holds if it is killed or the disk fills after each step:
- *   1. files that are missing or wrong, each one whole or not at all, durable, and read back. The old head counts, and has all its files.
- *   2. the new head, read back and verified, takes the place of the old one. It has all its files.
- *   3. documents and bodies that it does not name are removed. What is left of them goes with the next run.
+ * Writes a backup (./files.ts). The steps of a run, and what holds if it is killed or the disk fills after each:
+ * 1. Missing or wrong files are written atomically, synced and read back. The old head is still valid and has all its files.
+ * 2. The new head is read back, verified, and replaces the old one. It has all its files.
+ * 3. Documents and bodies that the new head does not name are removed. The next run removes any that remain.
  */
 
 import { rename, rm, stat, statfs } from 'node:fs/promises';
@@ -23,26 +23,26 @@ import { Backup } from './reader.js';
 import { whileLocked } from '../directory-lock.js';
 import { codeOf, isDiskFull, messageOf, StoreError } from '../errors.js';
 
-/** What a backup leaves free on the volume of the node, which ends if it cannot write its log. Bytes. */
+/** Bytes that a backup leaves free on the node's volume, because a node exits if it cannot write its log. */
 const RESERVE = 512 * 1024 * 1024;
-/** What a run leaves that was killed before it wrote FORMAT, and what a new volume has. */
+/** Entries that a new volume has, or that a run leaves if it is killed before it writes FORMAT. */
 const MAY_BE_THERE = new Set(['lock', 'FORMAT.new', 'lost+found']);
 
 export interface BackupPlace {
   readonly path: string;
-  /** Of the node that is copied. */
+  /** The data directory of the node that is backed up. */
   readonly dataDirectory: string;
   readonly genesis: Uint8Array;
 }
 
 export class BackupWriter {
   readonly path: string;
-  /** A disk that fails takes node and backup together. */
+  /** True if the backup is on the node's volume, so that one disk failure would destroy both. */
   readonly sharesVolume: boolean;
-  /** Of the last run that came to its end. */
+  /** The head of the last completed run; null if there was none. */
   readonly before: BackupHead | null;
   readonly written = { files: 0, bytes: 0 };
-  /** Files that were there, and wrong. */
+  /** Existing files that were wrong and have been rewritten. */
   readonly mended: string[] = [];
 
   private constructor(path: string, sharesVolume: boolean, before: BackupHead | null) {
@@ -51,7 +51,7 @@ export class BackupWriter {
     this.before = before;
   }
 
-  /** In a directory that is new, empty, or a backup of the same cluster. @throws StoreError */
+  /** Runs `work` with a writer. The directory must be new, empty, or a backup of the same cluster. @throws StoreError */
   static async writing<T>(place: BackupPlace, work: (writer: BackupWriter) => Promise<T>): Promise<T> {
     const { path, dataDirectory, genesis } = place;
     try {
@@ -77,9 +77,9 @@ export class BackupWriter {
   }
 
   /**
-   * Sees to it that a file is there and right.
-   * @param make asked only if it is not; null: there is nothing to make it from
-   * @returns whether it is there now
+   * Ensures that a file exists and is correct.
+   * @param make called only if it is not; resolves to null if the contents are unavailable
+   * @returns whether the file exists now
    */
   async ensure(
     file: string,
@@ -95,13 +95,13 @@ export class BackupWriter {
     return true;
   }
 
-  /** The same for contents that are at hand. */
+  /** Like `ensure`, for contents that are already in memory. */
   async put(file: string, bytes: Uint8Array): Promise<void> {
     const isSame = (found: Uint8Array): boolean => equalBytes(found, bytes);
     await this.ensure(file, isSame, () => Promise.resolve(bytes));
   }
 
-  /** One file at a time, each synced: a sync of the node on the same volume never waits for more than that. */
+  /** Writes and syncs one file at a time, so that the node's own syncs on the same volume never wait for more than one file. */
   async write(file: string, bytes: Uint8Array): Promise<void> {
     const path = join(this.path, file);
     if (this.sharesVolume) await this.#requireRoom(bytes.length);
@@ -116,8 +116,8 @@ export class BackupWriter {
 
   /**
    * Steps 2 and 3.
-   * @param verify given the new backup as a restore would open it; the old one stays if it throws
-   * @returns the bytes of the head, and how many documents and bodies have left
+   * @param verify receives the new backup as a restore would open it; if it throws, the old head stays
+   * @returns the bytes of the head, and the number of documents and bodies removed
    */
   async finish(
     head: BackupHead,
@@ -151,7 +151,7 @@ export class BackupWriter {
   }
 }
 
-/** Makes the directory, but none above it: that would hide a volume that is not mounted. */
+/** Creates the directory but not its parents, which would hide an unmounted volume. */
 async function requirePlace({ path, dataDirectory }: BackupPlace): Promise<void> {
   if (relative(dataDirectory, path).split(sep)[0] !== '..')
     throw unfit(`${path} lies in the data directory`, 'Name a directory on another volume');
@@ -201,7 +201,7 @@ const notWritten = (path: string, why: string, cause?: unknown): StoreError =>
     cause,
   );
 
-/** What the system refused, in the words of a backup. */
+/** Translates a system error into a backup error. */
 function explained(path: string, error: unknown): unknown {
   if (codeOf(error) === 'BACKUP_NO_ROOM') return error;
   if (isDiskFull(error)) return noRoom(`the volume of ${path}, or that of the node, is full`, error);

@@ -1,4 +1,4 @@
-/** Converts what ./kv.ts uses for rocksdb and classic-level: both take Buffers only. */
+/** Converts the types of ./kv.ts for rocksdb and classic-level, which both accept only Buffers. */
 
 import type { KeyRange, Operation } from './kv.js';
 

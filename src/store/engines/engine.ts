@@ -1,7 +1,7 @@
 /**
- * Which database engine a node runs on: `rocksdb` where its package loads, else `leveldb`. The prebuilt binary of `rocksdb` ends the
- * whole process when Node ≥ 22 loads it (a clash of C++ ABIs in its static initialisers), so there nothing but a binary that was built
- * for this Node is tried, and in a child process.
+ * Chooses a node's database engine: `rocksdb` if its package loads, otherwise `leveldb`. The prebuilt `rocksdb` binary aborts the process
+ * when Node ≥ 22 loads it (a C++ ABI clash in its static initialisers). There, only a binary built for this Node is probed, and in a child
+ * process.
  */
 
 import { execFile } from 'node:child_process';
@@ -23,18 +23,18 @@ const packages: Record<DiskEngine, string> = { rocksdb: 'rocksdb', leveldb: 'cla
 const PROBE_TIMEOUT_MS = 30_000;
 
 /**
- * Node 20 for one command: npm has the official binary as a package. npm keeps it in a folder that is new each time and belongs to the
- * account that runs the command: that of a service has no home, and what others may write in must not run beside a node's keys.
+ * A shell command that runs `command` under Node 20, whose official binary is an npm package. The npm cache is a new folder owned by the
+ * calling account: a service account has no home, and code from a folder that others can write to must not run beside a node's keys.
  */
 const underNode20 = (command: string): string => {
   const npx = (cache: string, system: string): string =>
     `npx --yes --cache ${cache} -p node-${system}-${process.arch}@20 -- ${command}`;
-  // There the folder for temporary files is the account's own.
+  // On Windows the temporary folder is private to the account.
   if (process.platform === 'win32') return npx(join(tmpdir(), 'npm-of-taad'), 'win');
-  // By a shell of its own: behind `sudo -u` the folder is that account's as well. Without double quotes, which a journal in JSON escapes.
+  // A separate shell makes the folder belong to the `sudo -u` account. Double quotes are avoided, because JSON log output escapes them.
   return `sh -c '${npx('$(mktemp -d)', process.platform)}'`;
 };
-/** What moves the ledger of a stopped node out of RocksDB. */
+/** The instructions for moving a stopped node's ledger out of RocksDB. */
 export const MOVE = `stop the node, and run as its account (sudo -u): ${underNode20(
   `node ${join(findPackageRoot(), 'dist', 'cmd', 'taad.js')} move-ledger --config FILE`,
 )}`;
@@ -45,7 +45,7 @@ const requirePackage = createRequire(import.meta.url);
 const mayEndTheProcess = (engine: DiskEngine): boolean =>
   engine === 'rocksdb' && Number.parseInt(process.versions.node, 10) >= 22;
 
-/** Whether the engine's binding loads under this Node. Asked once a process. */
+/** Whether the engine's binding loads under this Node. It is probed once per process. */
 export function engineLoads(engine: DiskEngine): Promise<boolean> {
   let probe = probes.get(engine);
   if (probe === undefined) {
@@ -72,8 +72,8 @@ function loadsInChild(packageName: string): Promise<boolean> {
   } catch {
     return Promise.resolve(false); // not installed
   }
-  // Only Linux lets the symbols of Node take the place of the binary's own. There the outcome is known, and a trial would leave a core
-  // dump at every start.
+  // Only on Linux do Node's symbols override the binary's own. There the outcome is known, and a probe would leave a core dump at every
+  // start.
   const isBuiltHere = existsSync(join(dirname(entry), 'build'));
   if (process.platform === 'linux' && !isBuiltHere) return Promise.resolve(false);
   const program = 'require(process.argv[1]); process.stdout.write("loaded")';
@@ -83,7 +83,7 @@ function loadsInChild(packageName: string): Promise<boolean> {
       ['-e', program, entry],
       { timeout: PROBE_TIMEOUT_MS, env: { PATH: process.env['PATH'] } },
       (error, stdout) => {
-        // What aborts does so at once. A host that is too busy to answer in time says nothing, and no ledger moves for it.
+        // An abort happens at once. A timeout shows only that the host is busy, and must not cause the ledger to move.
         resolve(error === null ? stdout === 'loaded' : error.killed === true);
       },
     );
@@ -91,15 +91,15 @@ function loadsInChild(packageName: string): Promise<boolean> {
 }
 
 export interface EngineChoice {
-  /** Not the engine of an existing directory: its ledger moves (../ledger/move.ts). */
+  /** If this differs from the engine of an existing directory, the ledger moves (../ledger/move.ts). */
   readonly engine: DiskEngine;
-  /** A sentence for the journal when the ledger moves. */
+  /** A message to log if the ledger moves; otherwise null. */
   readonly notice: string | null;
 }
 
 /**
  * @param configured `store.engine` of the configuration
- * @param recorded the engine that an existing data directory names (`recordedEngine`): it keeps it where it can be read
+ * @param recorded the engine that an existing data directory names (`recordedEngine`); it is kept if it loads
  * @throws StoreError ENGINE_UNAVAILABLE, ENGINE_MISMATCH
  */
 export async function chooseEngine({
@@ -150,7 +150,7 @@ function unavailable(engine: DiskEngine): StoreError {
  */
 export async function engineAt(engine: DiskEngine, location: string, copy?: PrivateCopy): Promise<Engine> {
   await requireEngine(engine);
-  // What an engine may not enter it calls missing, which would pass for damage.
+  // An engine reports a directory that it may not enter as missing, which would look like damage.
   await stat(join(location, 'CURRENT')).catch((error: unknown) => {
     if (codeOf(error) === 'EACCES') throw unusable(location, error);
   });

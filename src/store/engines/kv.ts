@@ -1,13 +1,13 @@
 /**
- * An ordered key-value database, as little of it as the log and the ledger need, and the guards that no engine gives:
+ * The minimal ordered key-value database that the log and the ledger need, with safeguards that no engine provides:
  *
- * - nothing reaches a binding before open or after close (rocksdb 5.2.1 ends the process with SIGSEGV);
- * - close waits for all pending work;
- * - the first failed write poisons the store: whatever was still in flight is not acknowledged either, and every later
- *   call fails. After EIO from fdatasync the next unsynced put of RocksDB succeeds, and the pages it would build on may
- *   be gone (Rebello et al., USENIX ATC 2020), so there is no retry.
+ * - No call reaches a binding before open or after close (rocksdb 5.2.1 would crash with SIGSEGV).
+ * - Close waits for all pending work.
+ * - The first failed write poisons the store: writes in flight are not acknowledged, and every later call fails. There is no retry, because
+ *   after EIO from fdatasync RocksDB's next unsynced put succeeds although the pages before it may be gone (Rebello et al., USENIX ATC
+ *   2020).
  *
- * Engines do not verify checksums in iterators, so every caller puts its own check around its values.
+ * Engines do not verify checksums in iterators, so every caller adds its own checksum to its values.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -33,13 +33,13 @@ export interface KeyRange {
 export interface IterateOptions extends KeyRange {
   /** Descending order. */
   readonly reverse?: boolean;
-  /** At most so many keys. */
+  /** The maximum number of keys. */
   readonly limit?: number;
 }
 
 /**
- * All keys. A new database is compacted once over this range: from then on a new table that overlaps no other is moved to the next
- * level instead of being copied, which cost a busy node a twentieth of its processor time.
+ * A new database is compacted once over this range. After that, a new table that overlaps no other is moved to the next level instead of
+ * being copied, which saves a busy node a twentieth of its processor time.
  */
 export const EVERYTHING: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 
@@ -48,33 +48,33 @@ export type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
 export type EngineName = 'journal' | 'rocksdb' | 'leveldb' | 'memory';
 
-/** Something was missing when a store was opened; the rest can be read. */
+/** Describes data that was found missing when a store was opened. The rest can still be read. */
 export interface Loss {
   readonly what: string;
-  /** The value of this key was written after everything that is missing. */
+  /** Whether this key's value was written after all the missing data. */
   readonly precedes: (key: Uint8Array) => boolean;
 }
 
-/** What a binding must offer. Not for use beside `openKeyValueStore`, which adds the guards. */
+/** The interface of a binding. Use it only through `openKeyValueStore`, which adds the safeguards. */
 export interface Engine {
   readonly name: EngineName;
   open(options: OpenOptions): Promise<void>;
   /** Atomic. With `sync`, resolves when it is on disk. */
   batch(operations: readonly Operation[], sync: boolean): Promise<void>;
-  /** Makes every earlier batch durable. `marker` may be written to get there. */
+  /** Makes every earlier batch durable. The engine may write `marker` to achieve that. */
   flush(marker: Operation): Promise<void>;
   get(key: Uint8Array): Promise<Uint8Array | undefined>;
   /** Sees the state at its start: a consistent snapshot. */
   iterate(options: IterateOptions, visit: Visit): Promise<void>;
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
-  /** The files written so far are never reused. Absent: this engine reuses none. */
+  /** Prevents the files written so far from being reused. Absent if the engine never reuses files. */
   retire?(): void;
-  /** Absent: this engine cannot tell. */
+  /** Absent if the engine cannot detect a loss. */
   loss?(): Loss | null;
-  /** Where the disk could not read; zeros were handed over. Absent: this engine fails instead. */
+  /** Describes where a disk read failed and zeros were returned instead. Absent if the engine fails on such reads. */
   unreadable?(): string | null;
-  /** The loss has been dealt with: it is not reported again, not even after a restart. */
+  /** Marks the loss as handled, so that it is not reported again, even after a restart. */
   settleLoss?(): Promise<void>;
   close(): Promise<void>;
 }
@@ -138,7 +138,7 @@ export async function within<T>(
   }
 }
 
-/** For the end of the process: an engine's threads must be at rest before the C++ destructors run. */
+/** Tracked for process exit: an engine's threads must have stopped before the C++ destructors run. */
 const openStores = new Set<KeyValueStore>();
 
 /** Closes every store of this process. False when one did not close within the limit. */
@@ -150,7 +150,7 @@ export async function closeAllStores(limitMs: number): Promise<boolean> {
     return await Promise.race([closing, tooLong]);
   } finally {
     limit.abort();
-    tooLong.catch(() => undefined); // the abort
+    tooLong.catch(() => undefined); // ignores the AbortError
   }
 }
 
@@ -184,7 +184,7 @@ function openFailed(name: EngineName, error: unknown): StoreError {
 
 const isForbidden = (text: string): boolean => /permission denied|EACCES/i.test(text);
 
-/** No damage: an account that may read the files finds them intact. */
+/** A permission error is not damage: the files are intact for an account that may read them. */
 const forbidden = (what: string, cause: unknown): StoreError =>
   new StoreError(
     'DIRECTORY_UNUSABLE',
@@ -280,7 +280,7 @@ class GuardedStore implements KeyValueStore {
       } catch (error) {
         this.#failure ??= new StorageFailedError(`${what} failed`, error);
       }
-      // Also a batch that the engine calls successful is not acknowledged once another has failed.
+      // Once any write has failed, even a batch that the engine reports as successful is not acknowledged.
       if (this.#failure !== null) throw this.#failure;
     });
   }

@@ -20,9 +20,9 @@ const ITERATOR_ENTRIES = 1000;
 const ITERATOR_BYTES = 256 << 10;
 
 /**
- * Where a database is copied to for reading. `elsewhere`: into the temporary directory, so that nothing appears where evidence lies;
- * on another volume this takes as much room as the database. `beside` it, on its own volume: its tables are linked or it is not
- * opened, so that this takes no room however large it is.
+ * Where a database is copied for reading. `elsewhere`: into the temporary directory, so that nothing is written near evidence; on another
+ * volume this takes as much space as the database. `beside`: on its own volume, with hard-linked tables that take no extra space; opening
+ * fails if they cannot be linked.
  */
 export type PrivateCopy = 'elsewhere' | 'beside';
 
@@ -61,7 +61,7 @@ export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): 
     // range first moves the memtable, and with it all write-ahead files, into synced tables.
     flush: async (marker) => {
       await db().compactRange(bufferOf(marker.key), bufferOf(marker.key));
-      // That says nothing of a failure; the next write does.
+      // The compaction does not report a failure, but the next write does.
       await db().batch([toBinding(marker)], { sync: true });
     },
     get: (key) => db().get(bufferOf(key)),
@@ -94,7 +94,7 @@ async function iterate(db: Handle, options: IterateOptions, visit: Visit): Promi
   }
 }
 
-/** Tables never change once written, so links do; what LevelDB appends to or replaces is copied. */
+/** Tables never change once written, so they are hard-linked. Files that LevelDB appends to or replaces are copied. */
 async function copyForReading(location: string, place: PrivateCopy): Promise<Scratch> {
   const names = await readdir(location);
   const mayLink = linkable(names);
@@ -125,7 +125,7 @@ function scratchBeside(location: string): Scratch {
   }
 }
 
-/** Not as a database that does not open: that is taken for damage. */
+/** Avoids STORAGE_OPEN_FAILED, which would be treated as damage. */
 function refuseCopy(location: string, cause: unknown): never {
   throw new StoreError(
     'DIRECTORY_UNUSABLE',
@@ -135,7 +135,7 @@ function refuseCopy(location: string, cause: unknown): never {
   );
 }
 
-/** Of a process that was killed while it read: the links would hold the room of tables that are long given up. */
+/** Removes copies left by a killed reader, whose hard links would keep deleted tables on disk. */
 async function removeLeftCopies(location: string): Promise<void> {
   const parent = dirname(location);
   const names = await readdir(parent).catch(() => []);

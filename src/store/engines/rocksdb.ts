@@ -15,8 +15,8 @@ import type { Engine, IterateOptions, Operation } from './kv.js';
 export const WRITE_BUFFER_BYTES = 4 << 20;
 
 /**
- * Tables held open. Each takes some 10 KiB for as long, and old ones are hardly ever read; by default there would be a thousand, for
- * which a node's memory would grow for hours.
+ * The most tables kept open. Each takes about 10 KiB, and old ones are rarely read. With the default of a thousand, a node's memory would
+ * grow for hours.
  */
 export const OPEN_TABLES = 100;
 

@@ -1,6 +1,6 @@
 /**
- * The history of a node while it runs. It follows the log: whole stretches are files, the newest one grows in memory. Where a file is
- * missing or damaged, its leaves are wanted again.
+ * The history index of a running node. It follows the log: full segments are files, and the newest one is built in memory. If a file is
+ * missing or damaged, its leaves are requested again.
  */
 
 import type { Outline } from '../../history/stored-stretch.js';
@@ -15,13 +15,16 @@ interface Stored {
 export class History {
   readonly #length: number;
   readonly #files: StretchFiles;
-  /** By number; undefined: it is missing. */
+  /** Indexed by segment number; undefined for a missing segment. */
   readonly #stored: (Stored | undefined)[];
   #growing: GrowingStretch;
-  /** What was read of the leaves that came with questions: a table asks dozens, each with the same ones. */
+  /** Caches the parsed leaves that were passed with queries: one table makes dozens of queries with the same leaves. */
   #rest: GrowingStretch | null = null;
 
-  /** @param length of a stretch, in whole bundles @throws errors of the file system */
+  /**
+   * @param length leaves per segment, a whole number of bundles
+   * @throws errors of the file system
+   */
   constructor(directory: string, length = STRETCH) {
     this.#length = length;
     this.#files = new StretchFiles(directory, length);
@@ -30,19 +33,19 @@ export class History {
     this.#growing = this.#next();
   }
 
-  /** The leaf that it needs next: the first of a bundle. */
+  /** The next leaf that the history needs, which is always the first of a bundle. */
   get wanted(): number {
     return this.#growing.end;
   }
 
-  /** The last whole stretch, to be compared with the ledger; null without one. */
+  /** The last full segment, to be compared with the ledger; null if there is none. */
   get newest(): Pick<Outline, 'end' | 'lastHash'> | null {
     return this.#stored.at(-1)?.outline ?? null;
   }
 
   /**
-   * @param leaves of one bundle, the wanted one
-   * @throws CborError for a record that cannot be read, and errors of the file system: then leaves are wanted again
+   * @param leaves the bundle that begins at `wanted`
+   * @throws CborError for an unreadable record, and errors of the file system; the segment is then begun again
    */
   add(leaves: readonly Uint8Array[]): void {
     try {
@@ -54,7 +57,7 @@ export class History {
     }
   }
 
-  /** What is kept is of another log. */
+  /** Discards all segments, for when they belong to another log. */
   forget(): void {
     for (const number of this.#files.numbers()) this.#files.remove(number);
     this.#stored.length = 0;
@@ -63,10 +66,10 @@ export class History {
   }
 
   /**
-   * Answers from the whole log.
-   * @param rest the leaves from the wanted one on
-   * @returns null while a stretch is missing: its leaves are wanted
-   * @throws Error for a record that cannot be read, and errors of the file system
+   * Runs a query over the whole log.
+   * @param rest the leaves from `wanted` on
+   * @returns null while a segment is missing and has to be rebuilt
+   * @throws Error for an unreadable record, and errors of the file system
    */
   ask<T>(rest: readonly Uint8Array[], answer: (stretches: readonly Stretch[]) => T): T | null {
     if (this.#growing.first < this.#stored.length * this.#length) return null;
@@ -95,7 +98,7 @@ export class History {
     this.#files.write(whole);
     const number = whole.first / this.#length;
     const stored = this.#read(number);
-    // Or it would be made again for ever.
+    // Otherwise the segment would be rebuilt for ever.
     if (stored === undefined) throw new Error('a file of the history cannot be read back');
     this.#stored[number] = stored;
     this.#growing = this.#next();

@@ -1,13 +1,12 @@
 /**
- * A file of many parts that never changes once it is there, and of which one or two are read at a time. Each part is compressed and
- * sealed on its own (../sealed-value.ts).
+ * An immutable file of many parts, of which one or two are read at a time. Each part has its own compression and checksum
+ * (../sealed-value.ts).
  *
- *   number of parts u32, length of each u32, parts
+ *    number of parts u32, length of each u32, parts
  *
- * Nothing is synced: these files can be made again, and a seal shows what a power cut has left of one.
+ * Nothing is synced: these files can be rebuilt, and the checksums detect damage from a power cut.
  *
- * Everything here is synchronous: it runs in threads that have nothing else to do, where each wait for another thread would take longer
- * than the read.
+ * All I/O is synchronous: it runs in dedicated threads, where waiting for another thread would take longer than the read.
  */
 
 import { closeSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,10 +14,10 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { UNFINISHED } from '../../files/atomic-file.js';
 import { seal, unseal } from '../sealed-value.js';
 
-/** The number and the place of a part: no other part passes for it. */
+/** The checksum covers the file's name and the part's number, so that no other part can be mistaken for it. */
 const keyOf = (name: string, part: number): Uint8Array => Buffer.from(`${name}/${part}`);
 
-/** @param name by which its parts are told from those of other files */
+/** @param name distinguishes this file's parts from those of other files */
 export function writeParts(path: string, name: string, parts: readonly Uint8Array[]): void {
   const sealed = parts.map((part, i) => seal(keyOf(name, i), deflateRawSync(part)));
   const lengths = Buffer.alloc(4 * (1 + parts.length));
@@ -30,7 +29,7 @@ export function writeParts(path: string, name: string, parts: readonly Uint8Arra
     writeFileSync(unfinished, Buffer.concat([lengths, ...sealed]), { mode: 0o600 });
     renameSync(unfinished, path);
   } catch (error) {
-    // On a full disk it would take the room that is left.
+    // On a full disk the partial file would take the remaining space.
     rmSync(unfinished, { force: true });
     throw error;
   }
@@ -41,7 +40,7 @@ export class PartsDamagedError extends Error {
   override readonly name = 'PartsDamagedError';
 }
 
-/** Read at once: the lengths, and most often the first part. */
+/** The first read covers the lengths, and usually the first part too. */
 const FIRST_READ = 1 << 15;
 
 export class PartsFile {

@@ -1,6 +1,6 @@
 /**
- * The history that a node keeps beside its ledger: the directory `history`, with one file for each whole stretch of the log, named by its
- * number. All of it can be made from the ledger again. Programs that do not know of it leave it alone.
+ * The files of a node's history index: the directory `history`, with one file for each full log segment, named by its number. All of them
+ * can be rebuilt from the ledger. Programs that do not know the directory ignore it.
  */
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
@@ -19,22 +19,22 @@ const nameOf = (number: number): string => String(number).padStart(8, '0');
 export class StretchFiles {
   readonly #directory: string;
   readonly #length: number;
-  /** The file that was read last: a question reads several parts of one after the other. */
+  /** The file that was read last stays open, because a query reads several parts of one file in a row. */
   #open: { readonly number: number; readonly file: PartsFile } | null = null;
   #lastRead: number | null = null;
 
-  /** @param length of a stretch; unit: leaves */
+  /** @param length leaves per segment */
   constructor(directory: string, length: number) {
     this.#directory = directory;
     this.#length = length;
   }
 
-  /** The number of the stretch that was read last. */
+  /** The number of the segment that was read last. */
   get lastRead(): number | null {
     return this.#lastRead;
   }
 
-  /** Of the stretches that are there, ascending. @throws errors of the file system */
+  /** The numbers of the existing segment files, ascending. @throws errors of the file system */
   numbers(): readonly number[] {
     try {
       const names = readdirSync(this.#directory).filter((name) => /^\d{8,}$/.test(name));
@@ -45,7 +45,7 @@ export class StretchFiles {
     }
   }
 
-  /** Null: it is missing or damaged. */
+  /** Returns null if the file is missing or damaged. */
   outline(number: number): Outline | null {
     try {
       const outline = outlineOf(this.#reading(number));
@@ -57,7 +57,7 @@ export class StretchFiles {
     }
   }
 
-  /** What it is asked may throw what `isDamage` knows. */
+  /** Queries on the result may throw the errors that `isDamage` recognises. */
   stretch(outline: Outline): StoredStretch {
     return new StoredStretch(outline, this.#reading(outline.first / this.#length));
   }
@@ -66,12 +66,12 @@ export class StretchFiles {
   write(stretch: GrowingStretch): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const name = nameOf(stretch.first / this.#length);
-    // The file that it takes the place of may still be open.
+    // The file that is being replaced may still be open.
     this.close();
     writeParts(join(this.#directory, name), name, stretch.encode());
   }
 
-  /** Whether its file says the same, to the byte. */
+  /** Whether the stored file has exactly the parts of this segment. */
   holds(stretch: GrowingStretch): boolean {
     const read = this.#reading(stretch.first / this.#length);
     try {
@@ -82,7 +82,7 @@ export class StretchFiles {
     }
   }
 
-  /** Of its file. */
+  /** The file name of a segment. */
   nameOf(number: number): string {
     return nameOf(number);
   }
@@ -110,7 +110,7 @@ export class StretchFiles {
   }
 }
 
-/** Whether a file of the history is missing, or not what was written. */
+/** Whether an error means that a history file is missing or damaged. */
 export const isDamage = (error: unknown): boolean =>
   error instanceof PartsDamagedError ||
   error instanceof CborError ||

@@ -1,9 +1,10 @@
 /**
- * One file of the journal. It is opened with O_DSYNC: a write returns when it is on disk, so that there is one call with one error to check.
+ * One file of the journal. It is opened with O_DSYNC, so a write returns once it is on disk, and there is only one call and one error to
+ * check.
  *
- * Frames only overwrite bytes that are on disk already: zeros, or the old contents of a reused file. A write then neither extends the file
- * nor allocates blocks, and the file system has no metadata to write before it. A sync takes two thirds of the time that it takes at the
- * end of a growing file, and does not wait for the syncs of other processes.
+ * Frames only overwrite bytes that are already on disk: preallocated zeros, or the old contents of a reused file. A write then neither
+ * extends the file nor allocates blocks, so the file system has no metadata to write. Such a sync takes two thirds of the time of one at
+ * the end of a growing file, and does not wait for other processes' syncs.
  */
 
 import { close, constants, fstat, open, read, writev } from 'node:fs';
@@ -13,7 +14,7 @@ import { asError, codeOf } from '../errors.js';
 import { encodeFileHead, SECTOR, type FileHead } from './format.js';
 
 const FIRST_ZEROS = 64 << 10;
-/** A file grows by as many zeros as it is long, but at most by this. It grows in the background, when half of the last ones are used. */
+/** A file doubles in size, but grows by at most this many bytes. It grows in the background once half of the last extension is used. */
 const MOST_ZEROS = 1 << 20;
 /** The smallest unit that a system reads from a disk, or fails to read. */
 const PAGE = 4096;
@@ -30,8 +31,8 @@ export class JournalFile {
   #path: string;
   readonly #descriptor: number;
   /**
-   * For the zeros that are written while frames are: Linux reports a failed write only once for each descriptor, and on a common one the
-   * frame whose sectors it was could pass for written.
+   * A second descriptor for the zeros that are written concurrently with frames. Linux reports a failed write only once per descriptor, so
+   * on a shared one a failed frame could appear to be written.
    */
   readonly #preparer: number;
   /** Where the next frame begins. */
@@ -56,7 +57,7 @@ export class JournalFile {
     return file;
   }
 
-  /** A new file without a head. */
+  /** Creates a file that has no head yet. */
   static async create(path: string): Promise<JournalFile> {
     const descriptor = await openFile(path, WRITING | O_CREAT | O_EXCL, 0o600);
     const file = new JournalFile(path, descriptor, await openFile(path, WRITING));
@@ -66,7 +67,7 @@ export class JournalFile {
     return file;
   }
 
-  /** Replaces the contents: frames that were written under an earlier head are not valid under this one. */
+  /** Writes a new head, which invalidates all frames written under an earlier one. */
   async begin(head: FileHead): Promise<void> {
     await writeAll(this.#descriptor, [encodeFileHead(head)], 0);
     this.#end = SECTOR;
@@ -86,7 +87,7 @@ export class JournalFile {
     return this.#prepared;
   }
 
-  /** Up to the last frame written here. */
+  /** The offset after the last frame written through this handle. */
   get end(): number {
     return this.#end;
   }
@@ -96,24 +97,27 @@ export class JournalFile {
     return this.#unreadable;
   }
 
-  /** How often zeros were handed over for what the disk could not read. */
+  /** How often zeros were returned for a page that the disk could not read. */
   get failedReads(): number {
     return this.#failedReads;
   }
 
-  /** Resolves when it is on disk, with its position. One call at a time. @param parts whole sectors together */
+  /** Resolves with the frame's position once it is on disk. One call at a time. @param parts must add up to whole sectors */
   async append(parts: readonly Uint8Array[], length: number): Promise<number> {
     const at = this.#end;
     while (this.#prepared < at + length) await this.#prepare(at + length);
     await writeAll(this.#descriptor, parts, at);
-    // Preparing space has failed. The next frame that needs it would fail; better to fail now.
+    // Preallocation has failed. A later frame would fail for lack of space, so the error is reported now.
     if (this.#failure !== null) throw this.#failure;
     this.#end = at + length;
     if (this.#prepared - this.#end < this.#step / 2) this.#prepare(this.#end).catch(() => undefined); // kept in #failure
     return at;
   }
 
-  /** At most `length` bytes, fewer at the end of the file. Zeros stand in for what the disk cannot read: checksums show it, and the rest is kept. */
+  /**
+   * Reads at most `length` bytes, fewer at the end of the file. Unreadable pages become zeros, which checksums detect, so the rest stays
+   * usable.
+   */
   async readSome(at: number, length: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafeSlow(length);
     let filled = 0;
@@ -173,7 +177,7 @@ export class JournalFile {
     });
   }
 
-  /** Zeros up to the end of this page. */
+  /** Fills the target with zeros up to the end of this page. */
   #readNothing(target: Buffer, offset: number, at: number): number {
     this.#failedReads += 1;
     this.#unreadable ??= `the disk cannot read ${this.path} at byte ${at} (EIO)`;
@@ -189,7 +193,7 @@ function writeAll(descriptor: number, parts: readonly Uint8Array[], at: number):
       const missing = parts.reduce((sum, part) => sum + part.length, 0) - written;
       if (error !== null) reject(error);
       else if (missing === 0) resolve();
-      // A partial write: the next attempt succeeds or says why.
+      // After a partial write, the next attempt either succeeds or reports the error.
       else writeAll(descriptor, [Buffer.concat(parts).subarray(written)], at + written).then(resolve, reject);
     });
   });

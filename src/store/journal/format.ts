@@ -23,7 +23,7 @@ import { crc32 } from 'node:zlib';
 import type { Operation } from '../engines/kv.js';
 import { readUint53, writeUint53 } from '../raft-log/block.js';
 
-/** What a disk writes whole or not at all. No frame shares one with another. */
+/** The unit that a disk writes atomically. No two frames share a sector. */
 export const SECTOR = 512;
 const FILE_MAGIC = 0x544a5331; // "TJS1"
 const FRAME_MAGIC = 0x544a4631; // "TJF1"
@@ -60,7 +60,7 @@ export function decodeFileHead(sector: Buffer): FileHead | null {
   return { firstFrame: readUint53(view, 4), secret: Uint8Array.from(sector.subarray(SECRET_AT, sum)) };
 }
 
-/** Keys are strings of one character a byte: they sort as the bytes do. */
+/** A key is a string with one character per byte, so that it sorts as the bytes do. */
 export type Key = string;
 
 export const keyOf = (bytes: Uint8Array): Key =>
@@ -69,7 +69,7 @@ export const bytesOf = (key: Key): Uint8Array => Buffer.from(key, 'latin1');
 
 /** What a frame changes, in order. */
 export type Change =
-  /** `at`: where the value stands, from the start of the frame. `frame`: the one that wrote it first. */
+  /** `at` is the value's offset within the frame. `frame` is the number of the frame that first wrote the value. */
   | {
       readonly kind: 'put';
       readonly key: Key;
@@ -78,9 +78,9 @@ export type Change =
       readonly frame: number;
     }
   | { readonly kind: 'del'; readonly key: Key }
-  /** Every key from `gte` on and below `lt`; an empty one does not bound. */
+  /** Removes every key with `gte` ≤ key < `lt`. An empty bound means no bound. */
   | { readonly kind: 'clear'; readonly gte: Key; readonly lt: Key }
-  /** What was missing in earlier frames has been seen and dealt with. */
+  /** Marks a loss in earlier frames as handled. */
   | { readonly kind: 'settled' };
 
 const codes = { put: 1, del: 2, clear: 3, settled: 4, moved: 5 } as const;
@@ -89,7 +89,7 @@ export type Order =
   | Operation
   | { readonly type: 'clear'; readonly gte: Uint8Array; readonly lt: Uint8Array }
   | { readonly type: 'settled' }
-  /** Copied, because its file is dropped. It keeps its age: what was lost after it was written is still a later loss. */
+  /** A value that is copied because its file is dropped. It keeps its original frame number, so that later losses still count as later. */
   | {
       readonly type: 'moved';
       readonly key: Uint8Array;
@@ -98,7 +98,7 @@ export type Order =
     };
 
 export interface EncodedFrame {
-  /** To be written one after the other; whole sectors together. */
+  /** The buffers to write, in order. They add up to whole sectors. */
   readonly parts: readonly Uint8Array[];
   readonly length: number;
   readonly changes: readonly Change[];
@@ -167,7 +167,7 @@ function lengthOf(order: Order): number {
   }
 }
 
-/** Makes a frame one of the file of this secret. @param frame begins with its head, which is changed in place */
+/** Sets a frame's checksum for the file with this secret. @param frame begins with its head, which is changed in place */
 export function sealFrame(frame: Buffer, secret: Uint8Array): void {
   const end = frame.readUInt32BE(4) - 4;
   frame.writeUInt32BE(crc32(frame.subarray(0, end), crc32(secret)), end);
@@ -187,7 +187,7 @@ export function headLengthAt(bytes: Buffer, at: number): number {
     : 0;
 }
 
-/** @param head exactly as long as it says itself. Null when it is not what was written into the file of this secret */
+/** Returns null if the head is damaged or was written with another secret. @param head exactly as long as its length field says */
 export function decodeFrameHead(head: Buffer, secret: Uint8Array): FrameHead | null {
   const end = head.length - 4;
   if (end < FRAME_HEAD || head.readUInt32BE(end) !== crc32(head.subarray(0, end), crc32(secret))) return null;

@@ -12,11 +12,11 @@ export interface FoundFrame extends FrameHead {
 /** Where the next one begins. */
 export const endOf = ({ at, values }: FoundFrame): number => nextSector(at + values.at + values.length);
 
-/** Read at once, while heads are looked for. */
+/** Bytes read at a time while searching for frame heads. */
 const WINDOW = 1 << 20;
 const SHORTEST_HEAD = 28;
 
-/** In order. A damaged frame is skipped, which shows as a missing number. */
+/** Yields the frames in order. A damaged frame is skipped, which shows as a missing number. */
 export async function* framesOf(file: JournalFile, secret: Uint8Array): AsyncGenerator<FoundFrame> {
   const window = new Window(file, secret);
   let at = SECTOR;
@@ -63,7 +63,7 @@ class Window {
     return head === null ? null : { ...head, at };
   }
 
-  /** The first in a later sector. */
+  /** The first frame that begins in a later sector. */
   async frameAfter(at: number): Promise<FoundFrame | null> {
     for (let sector = at + SECTOR; sector < this.#file.size; sector += SECTOR) {
       const frame = await this.frameAt(sector);

@@ -3,7 +3,7 @@
 import type { IterateOptions, KeyRange } from '../engines/kv.js';
 import { keyOf, type Change, type Key } from './format.js';
 
-/** Never changed, so that a list of them is a consistent view of one moment. */
+/** Immutable, so that a list of locations is a consistent snapshot. */
 export interface Place<File> {
   readonly key: Key;
   readonly file: File;
@@ -17,7 +17,7 @@ export interface Place<File> {
 export class JournalIndex<File> {
   readonly #places: Place<File>[] = [];
 
-  /** @param frameAt where the frame stands that makes the changes */
+  /** @param frameAt the file offset of the frame that holds the changes */
   apply(changes: readonly Change[], file: File, frameAt: number): void {
     for (const change of changes) {
       if (change.kind === 'put') {
@@ -38,7 +38,7 @@ export class JournalIndex<File> {
     return place?.key === key ? place : undefined;
   }
 
-  /** In the order asked for. */
+  /** The locations in a key range, in the requested order. */
   range({ gte, lt, reverse = false, limit = Infinity }: IterateOptions): readonly Place<File>[] {
     const [from, to] = this.#bounds(...keysOf({ gte, lt }));
     if (!reverse) return this.#places.slice(from, Math.min(to, from + limit));
@@ -60,7 +60,7 @@ export class JournalIndex<File> {
     this.#places.splice(position, this.#places[position]?.key === place.key ? 1 : 0, place);
   }
 
-  /** Of the first key that is not below this one. */
+  /** The position of the first key that is not below this one. */
   #position(key: Key): number {
     let low = 0;
     let high = this.#places.length;
@@ -78,7 +78,7 @@ export class JournalIndex<File> {
   }
 }
 
-/** An absent bound and an empty key bound nothing. */
+/** An absent bound becomes the empty key, which means no bound. */
 function keysOf({ gte, lt }: { [name in keyof KeyRange]: Uint8Array | undefined }): [gte: Key, lt: Key] {
   return [gte === undefined ? '' : keyOf(gte), lt === undefined ? '' : keyOf(lt)];
 }

@@ -1,18 +1,20 @@
 /**
- * The storage engine of the Raft log: atomic batches, appended one after the other to files of limited size. A log is written once, in
- * order, and trimmed from the front. It needs nothing else of a database, and RocksDB would write everything twice.
+ * The storage engine of the Raft log: atomic batches, appended to files of limited size. A log is written once, in order, and trimmed from
+ * the front. It needs no other database feature, and RocksDB would write everything twice.
  *
- * Order of one batch, and what holds if we crash after each step:
- *   1. One frame, synced. If the crash tears it, its checksum is wrong and no other frame follows: the batch never happened.
- *   2. The index knows where the values are, and the batch is acknowledged.
- * The next frame begins only then, and a restarted process begins a new file: no sector that holds a frame is ever overwritten. A damaged
- * or missing frame that others follow is therefore a loss, and is reported. Only the loss of the very last frame cannot be seen here.
+ * The steps of one batch, and what holds after a crash at each:
+ * 1. One frame is written and synced. If a crash tears it, its checksum is wrong and no frame follows: the batch never happened.
+ * 2. The index is updated, and the batch is acknowledged.
  *
- * A write that failed may have left its frame in the page cache, where the next process finds it whole although it is on no disk. So each
- * process copies the last frame to the beginning of its first file, before anything builds on it.
+ * The next frame begins only then, and a restarted process begins a new file, so no sector that holds a frame is ever overwritten. A
+ * damaged or missing frame that others follow is therefore reported as a loss. Only the loss of the very last frame cannot be detected
+ * here.
  *
- * Files are dropped from the front once the index refers to nothing in them. If it refers to little, that is first written again at the
- * end. A dropped file is reused, unless it was retired because it holds something that was erased.
+ * A failed write may leave its frame in the page cache, where the next process finds it intact although it is not on disk. So each process
+ * first copies the last frame to the start of its own first file.
+ *
+ * Files are dropped from the front once the index refers to nothing in them; a few remaining values are first copied to the end. A dropped
+ * file is reused, unless it was retired because it holds erased data.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -89,7 +91,9 @@ class Journal {
   /** From the oldest to the newest. */
   #files: JournalFile[] = [];
   readonly #spares: JournalFile[] = [];
-  /** Files begun since the last trim. The next trim keeps as many spares: about that many are needed until the one after it. */
+  /**
+   * The number of files begun since the last trim. The next trim keeps that many spares, which is about what the following period needs.
+   */
   #begun = 0;
   /** Null until this process writes. */
   #writing: Writing | null = null;
@@ -99,7 +103,7 @@ class Journal {
   #nextFrame = 1;
   #loss: { readonly what: string; readonly lastFrame: number } | null = null;
   #readOnly = false;
-  /** Writes happen one after the other. */
+  /** The tail of the queue that serialises writes. */
   #last: Promise<unknown> = Promise.resolve();
   readonly #reads = new Set<Promise<unknown>>();
 
@@ -205,8 +209,8 @@ class Journal {
   }
 
   /**
-   * The file gets its name only once it has its head, which tells its own frames from older ones.
-   * @param frames copied from an earlier file, where they no longer count
+   * The file gets its final name only once it has its head, which distinguishes its own frames from older ones.
+   * @param frames copied from an earlier file, whose own copies are then ignored
    */
   async #beginFile(head: FileHead, frames?: Buffer): Promise<Writing> {
     const number = this.#nextFile++;
@@ -222,19 +226,19 @@ class Journal {
   }
 
   /**
-   * Copies the last frame into this process's first file; or the whole last file if it is short, so that many short runs leave one
-   * file. Not where something was lost: the evidence of the loss must stay.
+   * Copies the last frame into this process's first file. A short last file is copied whole, so that many short runs leave one file.
+   * Evidence of a loss is never overwritten.
    */
   async #writeAgain({ file, firstFrame, frames }: LastFile): Promise<void> {
     const [first, last] = [frames[0], frames.at(-1)];
     if (first === undefined || last === undefined) return;
-    // Only a torn frame with a later number, in this file, shows what was lost after the last whole one.
+    // The only evidence of a loss after the last intact frame is a torn frame with a later number in this file.
     if (this.#loss !== null && last.number <= this.#loss.lastFrame) return;
     const isAll = first === last || (this.#loss === null && endOf(last) - first.at <= SHORT_LIFE_BYTES);
     const again = isAll ? frames : [last];
     const start = isAll ? first.at : last.at;
     const bytes = await file.read(start, endOf(last) - start);
-    // What the disk cannot read now it may read later: nothing is replaced.
+    // The disk may be able to read this data later, so nothing is replaced.
     if (file.unreadable !== null) return;
     const secret = randomBytes(16);
     for (const { at } of again) sealFrame(bytes.subarray(at - start), secret);
@@ -245,7 +249,7 @@ class Journal {
     await this.#remove(file);
   }
 
-  /** One file at a time, from the front: if a crash brings some back, there is still no gap. */
+  /** Files are released one at a time, from the front, so that there is no gap even if a crash brings some back. */
   async #giveUp(file: JournalFile, needed: number): Promise<void> {
     if (file.size < FILE_BYTES || this.#spares.length >= needed || this.#isRetired(file))
       return this.#remove(file);
@@ -284,7 +288,7 @@ class Journal {
       const { frame } = places[moved.length] as Place<JournalFile>;
       return moved.push({ type: 'moved', key, value, frame }) > 0;
     });
-    // The zeros would be the value for good, although the disk may read it again later.
+    // Copying would make the zeros permanent, although the disk may be able to read the value later.
     if (file.failedReads > failedReads) return false;
     if (moved.length > 0) await this.#write(moved);
     return true;
@@ -303,7 +307,7 @@ class Journal {
 
   async #read(file: JournalFile, at: number, length: number): Promise<Buffer> {
     const bytes = await file.read(at, length);
-    // A running node may have begun to write the file again.
+    // A running node may have begun to reuse the file.
     if (this.#readOnly) await requireFile(file.path);
     return bytes;
   }
@@ -318,7 +322,7 @@ class Journal {
       const bytes = await this.#read(file, start, end - start);
       for (const { key, at, length } of run) {
         const value = bytes.subarray(at - start, at - start + length);
-        // A copy, unless it is all that was read: a small value that is kept must not hold the whole buffer.
+        // The value is copied unless it fills the buffer, so that a small retained value does not keep the whole buffer alive.
         if (!visit(bytesOf(key), run.length === 1 ? value : Buffer.from(value))) return;
       }
       next += run.length;
@@ -365,20 +369,20 @@ class Journal {
     if (changes.some(({ kind }) => kind === 'settled')) this.#loss = null;
   }
 
-  /** The next frame has this number. */
+  /** Sets the next frame number, and records a loss if any numbers were skipped. */
   #expect(frame: number): void {
     if (frame > this.#nextFrame)
       this.#lose(`batches ${this.#nextFrame} to ${frame - 1} are missing or damaged`, frame - 1);
     this.#nextFrame = frame;
   }
 
-  /** Reports the first loss, and remembers the last: only what was written after that is certain. */
+  /** Keeps the description of the first loss and the frame number of the last: only later frames are certain. */
   #lose(what: string, lastFrame: number): void {
     this.#loss = { what: this.#loss?.what ?? `${what} in ${this.#location}`, lastFrame };
   }
 }
 
-/** @throws StoreError when the node that writes here has given the file up */
+/** @throws StoreError if the running node has removed or renamed the file */
 async function requireFile(path: string): Promise<void> {
   try {
     await access(path);
@@ -396,7 +400,7 @@ async function requireFile(path: string): Promise<void> {
 const headOf = async (file: JournalFile): Promise<FileHead | null> =>
   decodeFileHead(await file.readSome(0, SECTOR));
 
-/** The places from `start` on that lie in one file, close enough to be read in one call. */
+/** The locations from `start` on that lie in one file, close enough to be read in one call. */
 function neighbours(places: readonly Place<JournalFile>[], start: number): readonly Place<JournalFile>[] {
   const run: Place<JournalFile>[] = [];
   let [from, to] = [Infinity, 0];

@@ -1,10 +1,10 @@
 /**
- * Checks that every tile and bundle exists that the image refers to. A seal shows a changed value, not a missing one, and both engines
- * can lose a range of unsynced writes in the middle: after a power cut (the older of two write-ahead files was never synced), or when a
- * write-ahead file is damaged.
+ * Checks that every tile and bundle that the ledger image refers to exists. A checksum detects a changed value but not a missing one, and
+ * both engines can lose a range of unsynced writes in the middle: after a power cut (the older of two write-ahead files was never synced),
+ * or when a write-ahead file is damaged.
  *
- * Such a range lies within the reach of the write-ahead files, so a start checks the newest values only, as it does for the log
- * (../raft-log/outline.ts). `verifyLedger` checks all.
+ * Only writes still in the write-ahead files can be lost in this way, so a start checks only the newest values, as it does for the log
+ * (../raft-log/outline.ts). `verifyLedger` checks all of them.
  */
 
 import type { LedgerImage, LedgerOrigin } from '../../audit/storage.js';
@@ -31,7 +31,7 @@ export interface LedgerDatabases {
   readonly index: KeyValueStore;
 }
 
-/** Three memtables: two may be unflushed, one for the batch that crosses the border. */
+/** Three memtables: two that may be unflushed, and one for the batch that crosses the boundary. */
 const CHECKED_BYTES = 12 << 20;
 /** Values fetched at once. */
 const PAGE = 16;
@@ -41,7 +41,7 @@ async function readImage(index: KeyValueStore, key: Uint8Array): Promise<LedgerI
   return value === undefined ? null : openedValue(key, value, 'image', decodeImage);
 }
 
-/** The snapshot whose gaps are still being filled; null: the ledger is complete. */
+/** The snapshot whose earlier records are still being fetched; null if the ledger is complete. */
 async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null> {
   const value = await readingLedger(index.get(ORIGIN_KEY));
   if (value === undefined) return null;
@@ -50,9 +50,9 @@ async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null
 }
 
 /**
- * The newest image of which the tree has everything: after a power cut the index may be ahead of it, or lack a write. What was synced
- * last is whole in any case, and the log goes on from there.
- * @throws LedgerDamagedError when an image or one of the youngest values is missing or damaged
+ * The newest image for which the tree database is complete. After a power cut the index may be ahead of the tree, or lack a write. The last
+ * synced image is always usable, and the log is replayed from there.
+ * @throws LedgerDamagedError when an image or one of the newest values is missing or damaged
  */
 export async function usableImage(
   { tree, index }: LedgerDatabases,
@@ -69,8 +69,8 @@ export async function usableImage(
     return synced;
   }
   if (origin !== null) {
-    // Nobody can tell what a power cut took from what is still to be fetched. Only the snapshot itself may be newer than
-    // what was synced: of the tree it needs nothing that was written with it.
+    // Values lost in a power cut cannot be told from values not yet fetched. So the only unsynced image that is usable is the snapshot
+    // itself, which needs nothing that was written to the tree with it.
     const synced = await readImage(index, SYNCED_IMAGE_KEY);
     return synced !== null && synced.appliedIndex >= origin.appliedIndex ? synced : image;
   }
@@ -80,7 +80,7 @@ export async function usableImage(
   } catch (error) {
     if (!(error instanceof MissingValueError)) throw error;
     const synced = await readImage(index, SYNCED_IMAGE_KEY);
-    // It was never synced: nobody counts on any of it, and it begins anew.
+    // The ledger was never synced, so nothing depends on it, and it starts empty.
     if (synced === null) return null;
     if (synced.appliedIndex >= image.appliedIndex) throw error;
     await checkTreeEnd(tree, synced.size);
@@ -114,7 +114,7 @@ async function checkBackwards(
   }
 }
 
-/** Every seal, and that nothing is missing below the image. @throws LedgerDamagedError at the first damage */
+/** Verifies every checksum, and that no value below the image is missing. @throws LedgerDamagedError at the first damage */
 export async function verifyLedger(
   { tree, index }: LedgerDatabases,
   image: LedgerImage | null,

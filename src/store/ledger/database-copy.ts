@@ -1,4 +1,4 @@
-/** Private copies of a database that another process may be working on. Its tables never change once written, so links do for most. */
+/** Makes private copies of a database that another process may be using. Tables never change once written, so most can be hard-linked. */
 
 import { copyFile, link, mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,9 +7,9 @@ import { codeOf, StoreError } from '../errors.js';
 const numberIn = (name: string, pattern: RegExp): number => Number(pattern.exec(name)?.[1] ?? NaN);
 
 /**
- * Which of the files of a database may be linked into a copy that is then opened. A table that is still being written has a number that
- * the engine on the copy takes for free: it would write its own table there, through the link, into the original. Such numbers are above
- * that of the oldest write-ahead file.
+ * Which database files may be hard-linked into a copy that will be opened. A table that is still being written must not be: the copy's
+ * engine considers its number free, and would overwrite the original through the link. Such numbers are above that of the oldest
+ * write-ahead file.
  */
 export function linkable(names: readonly string[]): (name: string) => boolean {
   const writeAhead = names.map((name) => numberIn(name, /^(\d+)\.log$/)).filter(Number.isFinite);
@@ -18,9 +18,9 @@ export function linkable(names: readonly string[]): (name: string) => boolean {
 }
 
 /**
- * A copy as a crash at one moment would have left the database, on the same volume. An engine gives up a file only after its manifest
- * says so: if that is the same afterwards as it was before, nothing is missing.
- * @throws StoreError STORAGE_MOVED_ON if it is not
+ * Copies a database, on the same volume, as a crash at one instant would have left it. An engine deletes a file only after updating its
+ * manifest, so nothing is missing if the manifest is unchanged afterwards.
+ * @throws StoreError STORAGE_MOVED_ON if the manifest has changed
  */
 export async function copyOfMoment(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o700 });
@@ -35,7 +35,7 @@ export async function copyOfMoment(from: string, to: string): Promise<void> {
   }
 }
 
-/** It only grows, until another one takes its place. */
+/** Name and size identify a manifest's state, because it only grows until it is replaced. */
 async function manifestOf(database: string): Promise<string> {
   const name = (await readFile(join(database, 'CURRENT'), 'latin1')).trim();
   return `${name} ${(await stat(join(database, name))).size}`;

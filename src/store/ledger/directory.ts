@@ -1,12 +1,12 @@
 /**
- * Where a node's ledger lies: the directory `ledger`, made anew when it is missing, and exchanged when it moves to another engine.
+ * Manages the directory `ledger`: recreates it when it is missing, and swaps it when the ledger moves to another engine.
  *
- * During a move a second one stands beside it, named after its engine: `ledger.rocksdb` is the old one, `ledger.leveldb` a copy that is
- * whole. The file `identity` says which engine counts, and is replaced in between:
+ * During a move a second directory, named after its engine, lies beside it: `ledger.rocksdb` is the old ledger, `ledger.leveldb` a complete
+ * copy. The file `identity` names the current engine. The steps are:
  *
- *   old one renamed → identity → new one in its place
+ *    rename the old ledger → replace identity → rename the new ledger to `ledger`
  *
- * So after a crash between any two of these steps `ledger` is missing, and the one that bears the name of the engine in `identity` is it.
+ * After a crash between two steps `ledger` is missing, and the right directory is the one named after the engine in `identity`.
  */
 
 import { lstat, mkdir, readdir, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
@@ -26,13 +26,13 @@ import { EVERYTHING, openKeyValueStore, type Engine, type Operation } from '../e
 import { INCARNATION_KEY } from '../raft-log/outline.js';
 import { seal } from '../sealed-value.js';
 
-/** Where the ledger stands beside `ledger` while it moves. */
+/** The path of an engine's ledger during a move. */
 export const ledgerBeside = ({ ledger }: DirectoryLayout, engine: DiskEngine): string =>
   `${ledger}.${engine}`;
 
-/** Ends a move that a crash interrupted. */
+/** Completes a move that a crash interrupted. */
 export async function settleLedger(layout: DirectoryLayout, { engine }: DirectoryIdentity): Promise<void> {
-  // Best effort: it only takes room.
+  // Best effort: the leftovers only take space.
   await removeDiscarded(layout).catch(() => undefined);
   const beside = ledgerBeside(layout, engine);
   if ((await isDirectory(layout.ledger)) || !(await isDirectory(beside))) return;
@@ -41,8 +41,8 @@ export async function settleLedger(layout: DirectoryLayout, { engine }: Director
 }
 
 /**
- * Puts the ledger aside, and has the directory name another engine. The caller puts the new one in its place.
- * @returns what the directory is from now on
+ * Renames the ledger aside and records another engine in `identity`. The caller puts the new ledger in place.
+ * @returns the directory's new identity
  */
 export async function putAside(
   layout: DirectoryLayout,
@@ -58,7 +58,10 @@ export async function putAside(
 
 const discarded = ({ ledger }: DirectoryLayout): string => `${ledger}.gone`;
 
-/** Removes a ledger whose records are all elsewhere. It loses its name first: after a crash, half of one would pass for a whole one. */
+/**
+ * Removes a ledger whose records all exist elsewhere. It is renamed first, so that after a crash a half-removed ledger is not taken for a
+ * complete one.
+ */
 export async function discardLedger(layout: DirectoryLayout, location: string): Promise<void> {
   if (!(await isDirectory(location))) return;
   await removeDiscarded(layout);
@@ -69,18 +72,17 @@ export async function discardLedger(layout: DirectoryLayout, location: string): 
 
 async function removeDiscarded(layout: DirectoryLayout): Promise<void> {
   const location = discarded(layout);
-  // Where it stood on a volume of its own, a link is here.
+  // If the ledger is on its own volume, this path is a symbolic link.
   const there = await realpath(location).catch(() => location);
   await rm(there, { recursive: true, force: true });
   await rm(location, { recursive: true, force: true });
 }
 
-/** What new databases may take beside the values themselves. */
+/** The space that new databases may need in addition to their values. */
 const SPARE_BYTES = 64 << 20;
 
 /**
- * Until it has moved, a ledger stands there twice.
- * @returns the bytes that it takes @throws StoreError when a second one would not fit
+ * A move needs space for two copies of the ledger. @returns the ledger's size in bytes @throws StoreError if a second copy would not fit
  */
 export async function requireRoom({ path, ledger }: DirectoryLayout): Promise<number> {
   const total = (await isDirectory(ledger)) ? await bytesIn(ledger) : 0;
@@ -105,9 +107,9 @@ async function bytesIn(directory: string): Promise<number> {
 }
 
 /**
- * A missing ledger is not damage: it is a function of the log, and moving a damaged one away is how an operator has it
- * rebuilt. The witness file still knows what was cosigned, so a rebuilt ledger cannot tell another history. Where
- * the log was trimmed, a replay from entry 1 is impossible: the node fetches a snapshot and all records from its peers.
+ * A missing ledger is not damage: it is a function of the log, and an operator has a damaged one rebuilt by moving it away. The witness
+ * file still holds what was cosigned, so a rebuilt ledger cannot have a different history. If the log was trimmed, the node fetches a
+ * snapshot and all records from its peers instead of replaying.
  */
 export async function recreateLedger(
   layout: DirectoryLayout,
@@ -115,7 +117,7 @@ export async function recreateLedger(
   guard: Guard,
 ): Promise<boolean> {
   if (await isDirectory(layout.ledger)) return false;
-  // Built beside and renamed into place: a crash in between leaves it missing, and the next start begins anew.
+  // The ledger is built under another name and then renamed. A crash in between leaves it missing, and the next start tries again.
   const temporary = `${layout.ledger}.new`;
   await rm(temporary, { recursive: true, force: true });
   await mkdir(temporary, { mode: 0o700 });
@@ -126,7 +128,7 @@ export async function recreateLedger(
   return true;
 }
 
-/** @throws StoreError when something else stands there: a link to a volume that is not mounted says nothing about what is on it */
+/** @throws StoreError if the path is something else, such as a link to an unmounted volume that may still hold a ledger */
 export async function isDirectory(path: string): Promise<boolean> {
   try {
     await lstat(path);

@@ -1,9 +1,10 @@
 /**
- * How full entry bundles are stored. They are most of a ledger, never change, and shrink to a fifth: each certificate repeats that of
- * its issuer, and each measurement the policy. What is hashed are the records, so nobody but this room knows of it.
+ * Stores full entry bundles compressed. They make up most of a ledger, never change, and shrink to a fifth, because each certificate
+ * repeats its issuer's and each measurement repeats the policy. Hashes are over the records, so compression is invisible outside this
+ * module.
  *
- * Brotli because every Node has it, and for its window: a bundle has more than the 32 KiB that deflate sees. A dictionary of the
- * repeated parts would save another twentieth; they stand in each bundle once.
+ * Brotli is used because every Node has it, and because a bundle exceeds deflate's 32 KiB window. A dictionary of the repeated parts, which
+ * each bundle now holds once, would save another twentieth.
  */
 
 import { promisify } from 'node:util';
@@ -12,11 +13,11 @@ import { decodeBundle, encodeBundle, MAX_LEAF_BYTES, TILE_WIDTH } from '../../au
 import { concat } from '../../base/bytes.js';
 import { seal, unsealAny } from '../sealed-value.js';
 
-/** 4 ms a bundle, on a thread of its own. The best one would take a hundred times as long for another 3 %. */
+/** Takes 4 ms per bundle, off the main thread. The highest quality would take a hundred times as long for another 3 %. */
 const QUALITY = 5;
 const MAX_BUNDLE_BYTES = TILE_WIDTH * (2 + MAX_LEAF_BYTES);
 
-/** Of these leaves, 16 from the first to the last, a trial tells whether the time is well spent. */
+/** Every 17th leaf (16 in all, from the first to the last) is compressed as a sample, to see whether compression pays. */
 const SAMPLE_STEP = 17;
 const WORTHWHILE = 0.8;
 
@@ -30,7 +31,7 @@ function compressed(bytes: Uint8Array, quality: number): Promise<Uint8Array> {
   return brotli(bytes, { params, chunkSize: 1 << 16 });
 }
 
-/** Records that others append may be ciphertext or hashes. To compress those takes as long, and gains nothing. */
+/** Records that others append may be ciphertext or hashes, which take as long to compress and do not shrink. */
 async function shrinks(leaves: readonly Uint8Array[]): Promise<boolean> {
   const sample = concat(leaves.filter((_, index) => index % SAMPLE_STEP === 0));
   return (await compressed(sample, 1)).length < WORTHWHILE * sample.length;
@@ -50,7 +51,7 @@ export async function sealBundle(
     : seal(key, bundle);
 }
 
-/** Null when it is not what was sealed under this key, or no full bundle. */
+/** Returns null if the checksum is wrong for this key, or the value is not a full bundle. */
 export function unsealBundle(key: Uint8Array, value: Uint8Array): readonly Uint8Array[] | null {
   const unsealed = unsealAny(key, value);
   if (unsealed === null) return null;
@@ -60,7 +61,7 @@ export function unsealBundle(key: Uint8Array, value: Uint8Array): readonly Uint8
   return leaves?.length === TILE_WIDTH ? leaves : null;
 }
 
-/** At once: it takes as long as hashing the leaves, which whoever reads them does next. */
+/** Synchronous, because it takes only as long as hashing the leaves, which every reader does next. */
 function decompressed(payload: Uint8Array): Uint8Array | null {
   try {
     return brotliDecompressSync(payload, { maxOutputLength: MAX_BUNDLE_BYTES, chunkSize: 1 << 18 });

@@ -1,4 +1,4 @@
-/** A ledger that no node works on: opened for one piece of work, and how far it goes. */
+/** Opens a ledger that no node is using for a single task, and reads its extent. */
 
 import type { LedgerImage, LedgerOrigin } from '../../audit/storage.js';
 import { asked } from '../promisify.js';
@@ -12,7 +12,7 @@ export interface IdleLedger {
   /** The directory of both databases. */
   readonly location: string;
   readonly engine: DiskEngine;
-  /** False: it is opened as a start does it, which costs no copy. */
+  /** If false, the ledger is opened as at a node's start, which needs no private copy. */
   readonly readOnly: boolean;
   readonly guard?: LedgerGuard;
 }
@@ -23,7 +23,7 @@ export function withLedger<T>(
   work: (ledger: OpenLedger) => Promise<T>,
 ): Promise<T> {
   const [treeAt, indexAt] = ledgerDatabases(location);
-  // The index first: beside a running node the tree is then the newer one, and has all that the image speaks of.
+  // The index is opened first, so that beside a running node the tree is newer and holds everything that the image refers to.
   const done = within(
     engineAt(engine, indexAt),
     (index) =>
@@ -38,7 +38,7 @@ export function withLedger<T>(
 export interface LedgerExtent {
   readonly appliedIndex: number;
   readonly size: number;
-  /** Every record since the birth is there. */
+  /** Whether the ledger holds every record since the genesis. */
   readonly complete: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The process in which ./inspection.ts has a ledger read: `ENGINE DIRECTORY LEDGER-INDEX`. */
+/** The child process in which ./inspection.ts reads a ledger. Arguments: `ENGINE DIRECTORY LEDGER-INDEX`. */
 
 import type { DiskEngine } from '../engines/engine.js';
 import { StoreError } from '../errors.js';

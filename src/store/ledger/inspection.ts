@@ -1,4 +1,4 @@
-/** Every value of a ledger, read in a process of its own (./inspection-process.ts), because of what engines do. */
+/** Reads every value of a ledger in a child process (./inspection-process.ts), because an engine may abort on damage. */
 
 import { runAside } from './subprocess.js';
 import type { DiskEngine } from '../engines/engine.js';

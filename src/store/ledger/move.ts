@@ -1,11 +1,11 @@
 /**
- * Copies the ledger of a stopped node into another engine, value by value, and puts it in place of the old one. Both engines must load.
+ * Copies a stopped node's ledger into another engine, value by value, and replaces the old ledger with the copy. Both engines must load.
  *
- * The copy is read back from the disk and compared before anything else changes. A process that is killed leaves the old ledger in force or
- * the new one, and what is left over goes with the next start (./directory.ts).
+ * The copy is read back from disk and compared before anything else changes. If the process is killed, either the old or the new ledger is
+ * current, and the next start removes the leftovers (./directory.ts).
  *
- * Where a ledger in that engine was left while its records are still fetched (./successor-ledger.ts), it may be the last one that has them
- * all: then it is put in force again, and the unfinished one stands aside.
+ * The target engine may still have a former ledger whose successor is still fetching records (./successor-ledger.ts). That may be the only
+ * complete ledger: it then becomes current again, and the unfinished one is set aside.
  */
 
 import { createHash } from 'node:crypto';
@@ -56,10 +56,10 @@ export type Moved =
   /** The ledger was in this engine already. */
   | { readonly how: 'not' }
   | ({ readonly how: 'copied'; readonly from: DiskEngine } & Copied)
-  /** The one that had been left in this engine is in force again. */
+  /** The former ledger in this engine is current again. */
   | { readonly how: 'returned'; readonly from: DiskEngine };
 
-/** @throws StoreError when the node runs, the ledger is damaged, or there is too little room: then nothing has changed */
+/** @throws StoreError if the node is running, the ledger is damaged, or space is short; nothing has changed then */
 export async function moveLedger(
   path: string,
   to: DiskEngine,
@@ -94,7 +94,7 @@ type Extent = Pick<LedgerExtent, 'complete' | 'size'>;
 
 const holdsAllOf = (one: Extent, other: Extent): boolean => one.complete && one.size >= other.size;
 
-/** Whether a ledger that was left in this engine has records that the one in force lacks. @throws StoreError when each may lack some */
+/** Whether a former ledger in the target engine has records that the current one lacks. @throws StoreError if both may lack some */
 async function mustReturn(
   layout: DirectoryLayout,
   { engine }: DirectoryIdentity,
@@ -121,13 +121,13 @@ async function lookAt(location: string, engine: DiskEngine): Promise<Extent> {
   return withLedger({ location, engine, readOnly: false }, extentOf);
 }
 
-/** Nothing is removed: the node does that once the ledger in force has everything. */
+/** Nothing is removed here: the node does that once the current ledger is complete. */
 async function returnTo(
   layout: DirectoryLayout,
   identity: DirectoryIdentity,
   to: DiskEngine,
 ): Promise<Moved> {
-  // It may be older than what was durable of the other one.
+  // The former ledger may be older than the durable index that the guard holds for the other one.
   const guard = await openGuard(layout.guard, identity.incarnation, {
     readOnly: false,
     unreadable: () => undefined,
@@ -153,11 +153,11 @@ async function exchange(
   try {
     copied = await copyLedger(layout, identity, { to, total, place: unfinished }, progress);
   } catch (error) {
-    // On a full disk the half of a copy would take the room that the node needs.
+    // On a full disk a partial copy would take the space that the node needs.
     await rm(unfinished, { recursive: true, force: true });
     throw error;
   }
-  // What stands there has nothing that the copy lacks.
+  // A former ledger at that path has nothing that the copy lacks.
   await discardLedger(layout, ledgerBeside(layout, to));
   await rename(unfinished, ledgerBeside(layout, to));
   await settleLedger(layout, await putAside(layout, identity, to));
@@ -190,7 +190,7 @@ async function copyLedger(
       within(target, (into) => copy(from, into, count), { readOnly: false }),
     );
     const read = await readingLedger(copying);
-    // By a handle that has written nothing of it: from the disk.
+    // A fresh handle reads the copy back from disk.
     const written = await readingLedger(
       within(target, (store) => readThrough(store, count), { readOnly: false }),
     );
@@ -207,7 +207,7 @@ async function copyLedger(
 interface Read {
   readonly values: number;
   readonly bytes: number;
-  /** Of all keys and values in their order. */
+  /** The hash of all keys and values, in order. */
   readonly digest: string;
 }
 
@@ -215,12 +215,12 @@ async function copy(from: KeyValueStore, into: KeyValueStore, count: (bytes: num
   const read = await readThrough(from, count, (page) => into.batch(page, false));
   const owner = await from.get(INCARNATION_KEY);
   if (owner === undefined) throw new LedgerDamagedError('the ledger has lost its first record');
-  // The same value again: what stands before it is durable with it.
+  // Rewriting an existing value with a flush makes all earlier writes durable.
   await into.flush({ type: 'put', key: INCARNATION_KEY, value: owner });
   return read;
 }
 
-/** Page by page, as a visitor cannot wait. @throws LedgerDamagedError at the first value that is not what was sealed */
+/** Reads page by page, because a visitor cannot await. @throws LedgerDamagedError at the first value with a wrong checksum */
 async function readThrough(
   store: KeyValueStore,
   count: (bytes: number) => void,
@@ -252,7 +252,7 @@ async function readThrough(
   }
 }
 
-/** As the next start will open it. @throws LedgerDamagedError */
+/** Opens the copy as the next start will. @throws LedgerDamagedError */
 async function requireUsable(
   layout: DirectoryLayout,
   { incarnation }: DirectoryIdentity,

@@ -1,7 +1,7 @@
 /**
- * Which published checkpoints need not be kept. While little happens there is one for nearly every certificate, and with four signatures
- * or more it takes as much room as the records of an audit. Any later one proves the same records, and only says later that they were
- * there. So of those that were published in the same ten seconds the last one stays.
+ * Selects the published checkpoints that need not be kept. A quiet cluster publishes one for nearly every certificate, and with four or
+ * more signatures each takes as much space as the records of an audit. A later checkpoint proves the same records, only with a later time,
+ * so only the last one of each ten seconds is kept.
  */
 
 import type { TreeSize } from '../../audit/types.js';
@@ -12,7 +12,7 @@ const SPAN_MS = 10_000;
 
 interface Published {
   readonly size: TreeSize;
-  /** The span and the members: only one of the same takes its place. */
+  /** The time span and membership version. Only a checkpoint of the same group can replace this one. */
   readonly group: string;
 }
 
@@ -20,7 +20,7 @@ export class SpareCheckpoints {
   /** From the smallest to the largest. */
   #recent: readonly Published[] = [];
 
-  /** @param at by any clock that does not go back; unit: ms */
+  /** @param at milliseconds on any monotonic clock */
   add(size: TreeSize, note: Uint8Array, at: number): void {
     const checkpoint = readCheckpoint(note)?.checkpoint;
     if (checkpoint === undefined) return;
@@ -29,8 +29,8 @@ export class SpareCheckpoints {
   }
 
   /**
-   * The sizes of those that can go now; each is named once.
-   * @param durable leaves that no crash takes back: what a node could prove before one, it must be able to prove after it
+   * Returns the sizes of the checkpoints that can be removed now, each only once.
+   * @param durable the number of leaves that survive a crash: what a node could prove before a crash, it must be able to prove after it
    */
   take(durable: TreeSize): readonly TreeSize[] {
     const settled = this.#recent.filter(({ size }) => size <= durable);

@@ -1,7 +1,7 @@
 /**
- * The ledger on disk: what the audit log declares in src/audit/storage.ts, over two databases of its own: `tree` holds what is
- * written once, `index` the rest (./values.ts). Writes are ordered but not synced: after a crash the ledger is replayed
- * from the Raft log, from the newest image of which the tree has everything.
+ * The ledger on disk. It implements src/audit/storage.ts over two databases: `tree` holds what is written once, and `index` the rest
+ * (./values.ts). Writes are ordered but not synced. After a crash the ledger is replayed from the Raft log, starting at the newest image
+ * for which the tree is complete.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -43,7 +43,7 @@ import { WriteNumbers } from './write-numbers.js';
 export interface OpenLedger extends LedgerStore {
   /** Reads every value and looks for missing ones. @throws LedgerDamagedError at the first damage. */
   verifyAll(): Promise<{ readonly values: number }>;
-  /** A full bundle as it is stored, for a thread that opens it itself (`storedBundle`); null: it is not there. */
+  /** A full bundle in its stored form, for a thread that decodes it itself (`storedBundle`); null if it is absent. */
   storedBundle(index: number): Promise<Uint8Array | null>;
 }
 
@@ -53,12 +53,12 @@ export interface LedgerGuard {
   note(change: { readonly ledgerIndex: number }): void;
 }
 
-/** Nothing is remembered, as for a ledger that is only looked at. */
+/** A guard that stores nothing, for a ledger that is only inspected. */
 export const UNGUARDED: LedgerGuard = { state: { ledgerIndex: 0 }, note: () => undefined };
 
 /**
- * @param raiseFormat has programs refuse the directory that do not read compressed bundles; null: none are written
- * @throws LedgerDamagedError when the image is older than was durable, or it or a young value is missing or damaged
+ * @param raiseFormat makes programs that cannot read compressed bundles refuse the directory; null disables compression
+ * @throws LedgerDamagedError if the image is older than the guard says was durable, or it or a recent value is missing or damaged
  */
 export async function openLedgerStore(
   databases: LedgerDatabases,
@@ -87,7 +87,10 @@ const encodedImage = (image: LedgerImage): EncodedImage => {
   return { appliedIndex, size, encoded: encodeImage(image), stateFormat: stateFormatOf(state) };
 };
 
-/** That of a large cluster takes long to make, to encode, to seal and to hand over: no heartbeat may wait for all of it. */
+/**
+ * Yields to the event loop between steps: a large cluster's image takes long to build, encode, seal and write, and heartbeats must not wait
+ * for all of that.
+ */
 async function sealedImage(key: Uint8Array, { encoded }: EncodedImage): Promise<Operation> {
   await nextTurn();
   const sealed = putSealed(key, encoded);
@@ -100,13 +103,13 @@ class Ledger implements OpenLedger {
   readonly #index: KeyValueStore;
   readonly #guard: LedgerGuard;
   readonly #writes: WriteNumbers;
-  /** The newest one; null before the first. */
+  /** The newest image; null before the first. */
   #image: EncodedImage | null;
-  /** Something may stand in the tree that is not durable: also what an earlier process has written. */
+  /** Whether the tree may hold unsynced writes. Initially true, because an earlier process may have left some. */
   #treeUnsynced = true;
   readonly #compression: Compression;
   readonly #checkpoints = new SpareCheckpoints();
-  /** Writes go one after the other: what an image speaks of must be in the tree before it. */
+  /** Serialises writes: everything that an image refers to must be in the tree before the image is written. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -162,7 +165,8 @@ class Ledger implements OpenLedger {
       done,
     );
 
-  // In turn: "there are no more" is believed, and a body may still wait behind a sync though its record is in the tree.
+  // Queued behind writes, because callers trust an empty result, and a body may still wait behind a sync although its record is in the
+  // tree.
   readonly readBodies: LedgerStore['readBodies'] = (after, maxBytes, done) =>
     deliver(
       this.#inTurn(() => this.#bodies(after, maxBytes)),
@@ -210,8 +214,8 @@ class Ledger implements OpenLedger {
   }
 
   /**
-   * A database only notes that a key is gone; a compaction removes its value. LevelDB spares the last level, so the value must lie in
-   * another table than that note. The keys go in order: a process that was killed in between left the value of the last one that is gone.
+   * A delete only writes a tombstone; a compaction removes the value. LevelDB skips the last level, so the value must be in a different
+   * table from its tombstone. Keys are erased in order, so a killed process can have left behind only the value of the last deleted key.
    */
   async #erase(keys: readonly Uint8Array[]): Promise<void> {
     const compact = (key: Uint8Array): Promise<void> =>
@@ -226,7 +230,7 @@ class Ledger implements OpenLedger {
     }
   }
 
-  /** After a gap the first write says, too, from which image the node goes on: what is replayed from there takes its place. */
+  /** After a gap, the first write also stores the image from which the node continues. The replay from there replaces the lost writes. */
   async #numbered(operations: readonly Operation[]): Promise<readonly Operation[]> {
     if (!this.#writes.hasGap) return [...operations, ...this.#writes.next()];
     this.#writes.forgetGap();
@@ -235,7 +239,7 @@ class Ledger implements OpenLedger {
     return [image, ...operations, ...this.#writes.next()];
   }
 
-  /** The tree first: once its end is durable, so may be the image that speaks of it. */
+  /** The tree is synced first, because an image may become durable only after the values that it refers to. */
   async #sync(): Promise<void> {
     const image = this.#image;
     if (this.#treeUnsynced) {

@@ -1,6 +1,6 @@
 /**
- * Runs a program of this room in a child process. A storage engine can abort its whole process over a damaged table (RocksDB fails an
- * assertion): here that is a finding, and the caller goes on.
+ * Runs a program of this folder in a child process. A storage engine can abort its process on a damaged table (RocksDB fails an assertion);
+ * here that becomes an error, and the caller survives.
  */
 
 import { execFile } from 'node:child_process';
@@ -10,10 +10,10 @@ import { LedgerDamagedError } from '../errors.js';
 import { endsOfDamage } from '../process-end.js';
 
 /**
- * @param program a file beside this one
- * @param does what the engine ends every process for, as in `opens the ledger`
- * @returns what it printed
- * @throws LedgerDamagedError if the engine ended it before it printed anything
+ * @param program a file in this folder
+ * @param activity what the program does, for the error message, as in `opens the ledger`
+ * @returns the program's output
+ * @throws LedgerDamagedError if the engine aborted the process before it printed anything
  */
 export async function runAside(
   program: string,

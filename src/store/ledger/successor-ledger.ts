@@ -1,9 +1,9 @@
 /**
- * The ledger of a node that is to run, and what it takes the place of if its directory names an engine that this program does not run on.
+ * Opens the ledger of a starting node, and replaces it if the directory names another engine than this program uses.
  *
- * A log that was never trimmed makes the ledger again: the old one is put aside at once. Otherwise the records have to come from another
- * node, and until one is found that has them all, the new ledger is empty, in memory, and nothing on the disk has changed: nodes that are
- * all started in this way at once lose nothing, and go back as they came.
+ * If the log was never trimmed, it can rebuild the ledger, so the old one is set aside at once. Otherwise the records must come from
+ * another node. Until a node with all of them is found, the new ledger is empty and in memory, and nothing on disk changes. So if all nodes
+ * are started in this way at once, they lose nothing and can be switched back.
  */
 
 import type { FormerLedger, LedgerStore, WitnessState } from '../../audit/storage.js';
@@ -29,9 +29,9 @@ import type { OpenWitness } from '../witness-file.js';
 
 export interface OwnDirectory {
   readonly layout: DirectoryLayout;
-  /** As the disk names it. */
+  /** The identity as stored on disk. */
   readonly named: DirectoryIdentity;
-  /** With the engine that this program runs on. */
+  /** The same identity, with the engine that this program uses. */
   readonly identity: DirectoryIdentity;
   readonly guard: Guard;
   readonly log: OpenRaftLog;
@@ -41,7 +41,7 @@ export interface OwnDirectory {
   readonly open: () => Promise<OpenLedger>;
 }
 
-/** @returns whether the ledger was gone, or was left, and begins anew from the log */
+/** @returns the ledger, and whether it was missing or set aside and is now rebuilt from the log */
 export async function openOwnLedger(
   own: OwnDirectory,
 ): Promise<{ readonly ledger: OpenLedger; readonly ledgerRebuilt: boolean }> {
@@ -49,7 +49,7 @@ export async function openOwnLedger(
   const moves = named.engine !== identity.engine;
   const begin = async (): Promise<OpenLedger> => {
     if (moves) {
-      // An earlier attempt, from which the node went back. Now its records can all be had again.
+      // This is left from an earlier move that was reverted. All its records can be obtained again now.
       await discardLedger(layout, ledgerBeside(layout, identity.engine));
       await putAside(layout, named, identity.engine);
     }
@@ -69,7 +69,7 @@ export async function openOwnLedger(
   return { ledger: new SuccessorLedger(ledger, await former(own, location), null), ledgerRebuilt };
 }
 
-/** It begins with the first entry, and nothing in it is in doubt. */
+/** Whether the log begins with entry 1 and has no suspected damage. */
 async function isLogWhole({ log, suspect }: OwnDirectory): Promise<boolean> {
   if (suspect !== null) return false;
   const { firstIndex } = await asked<LogImage>((done) => log.load(done));
@@ -98,7 +98,7 @@ class SuccessorLedger implements OpenLedger {
   #ledger: OpenLedger;
   readonly former: FormerLedger;
 
-  /** @param begin null: the former one was left */
+  /** @param begin switches to the new ledger on disk; null if that has already happened */
   constructor(
     ledger: OpenLedger,
     left: Omit<FormerLedger, 'leave'>,

@@ -1,4 +1,4 @@
-/** The process in which ./trial.ts has a ledger opened and its young end read, as a start does: `ENGINE DIRECTORY`. */
+/** The child process in which ./probe.ts opens a ledger and reads its newest values, as a start does. Arguments: `ENGINE DIRECTORY`. */
 
 import type { DiskEngine } from '../engines/engine.js';
 import { withLedger } from './idle-ledger.js';
@@ -9,6 +9,6 @@ const [engine, location] = process.argv.slice(2) as [DiskEngine, string];
 try {
   await withLedger({ location, engine, readOnly: true }, () => Promise.resolve());
 } catch {
-  // The parent opens it next, and reports what is an error.
+  // The parent opens the ledger next, and reports any error.
 }
 endProcess(0);

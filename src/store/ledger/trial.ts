@@ -14,7 +14,7 @@ const noteIn = (ledger: string): string => join(ledger, 'opening');
 
 /** Keeps the marker while `open` runs. An error that it throws removes the marker: only an abort leaves it. */
 export async function noteOpening<T>(ledger: string, open: () => Promise<T>): Promise<T> {
-  // Best effort: if this fails, so does something that reports it.
+  // Best effort: if this write fails, a later step fails too and reports it.
   await writeFile(noteIn(ledger), '', { mode: 0o600 }).catch(() => undefined);
   try {
     return await open();
@@ -29,7 +29,7 @@ export async function noteOpening<T>(ledger: string, open: () => Promise<T>): Pr
  * @throws LedgerDamagedError if the last process that opened it was aborted, and another one is as well
  */
 export async function requireOpenable(ledger: string, engine: DiskEngine): Promise<void> {
-  // LevelDB tells damage as an error, and reading beside it would copy the whole ledger.
+  // LevelDB reports damage as an error, and probing it would copy the whole ledger.
   if (engine === 'rocksdb' && existsSync(noteIn(ledger)))
     await runAside('trial-process.js', 'opens the ledger', engine, ledger);
 }

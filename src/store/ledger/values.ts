@@ -36,17 +36,17 @@ export const SYNC_KEY = Uint8Array.of(0x53);
 export const ORIGIN_KEY = Uint8Array.of(0x46);
 export const KEPT_KEY = Uint8Array.of(0x50);
 
-/** Generous, because the replicated state travels inside; still a bound. */
+/** The size limit is generous, because the image contains the replicated state. */
 const IMAGE_LIMITS = { maxBytes: 1 << 30, maxDepth: 16 };
 
-/** After every other key, like the log's blocks. */
+/** Sorts after every other key, like the log's blocks. */
 const TREE_PREFIX = 0x74; // t
 const BUNDLE = 0;
-/** Empty, written to sync what stands before it. */
+/** The part number of an empty value that is written to sync the writes before it. */
 const MARKER = 0xff;
 
 export const bundleKey = (index: number): Uint8Array => treeKey(index, BUNDLE);
-/** The leaves in a value as `OpenLedger.storedBundle` gives it; null if it is damaged. For any thread. */
+/** Decodes a value from `OpenLedger.storedBundle` into its leaves; null if it is damaged. Any thread can call this. */
 export const storedBundle = (index: number, value: Uint8Array): readonly Uint8Array[] | null =>
   unsealBundle(bundleKey(index), value);
 export const tileKey = (level: number, index: number): Uint8Array =>
@@ -61,7 +61,7 @@ function treeKey(position: number, part: number): Uint8Array {
   return key;
 }
 
-/** The series that a key of the tree belongs to, and its place there; null for what is in none. */
+/** The series (bundles, or tiles of one level) of a tree key and its index there; null for any other key. */
 export function placeOf(key: Uint8Array): { readonly series: string; readonly index: number } | null {
   if (key[0] !== TREE_PREFIX) return null;
   const position = readUint53(new DataView(key.buffer, key.byteOffset, key.byteLength), 1);
@@ -92,7 +92,7 @@ export function openedValue<T>(
   return undamaged(payload === null ? null : decode(payload), name);
 }
 
-/** Whatever version its seal has. @throws LedgerDamagedError when it is not what was sealed under this key */
+/** Accepts any seal version. @throws LedgerDamagedError if the checksum is wrong for this key */
 export function requireSealed(key: Uint8Array, value: Uint8Array, name: string): void {
   undamaged(unsealAny(key, value), name);
 }
@@ -102,7 +102,7 @@ export function undamaged<T>(found: T | null, name: string): T {
   return found;
 }
 
-/** A database that does not open, or cannot read back what it was given, is damage of the ledger. */
+/** Reports a failure to open or read a database as damage of the ledger. */
 export async function readingLedger<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
@@ -124,7 +124,7 @@ export async function treeOperations(
   compress: boolean,
 ): Promise<readonly Operation[]> {
   const operations: Operation[] = [];
-  // One after the other: the threads that do it sync the log, too.
+  // Bundles are compressed one at a time, because the same thread pool also syncs the log.
   for (const { index, leaves } of bundles) {
     const key = bundleKey(index);
     operations.push({ type: 'put', key, value: await sealBundle(key, leaves, compress) });
@@ -136,7 +136,7 @@ export async function treeOperations(
   return operations;
 }
 
-/** All but the image. @throws RangeError for a body without a whole hash or salt */
+/** All index writes except the image. @throws RangeError for a body whose hash or salt has the wrong length */
 export function indexOperations(
   writes: Pick<LedgerWrites, 'bodies' | 'checkpoints' | 'origin' | 'kept'>,
 ): Operation[] {

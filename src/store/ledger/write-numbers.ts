@@ -1,8 +1,8 @@
 /**
- * Both engines can open with a range of writes missing in the middle: after a flipped bit in a write-ahead file, or a power cut that took
- * the end of the older of two. What the ledger's tree must hold follows from its size; how many bodies and checkpoints its index must hold
- * is known nowhere. So every write to the index is numbered, and the last numbers are kept, more than the write-ahead files can hold: a
- * missing number is a missing write.
+ * Detects lost writes in the ledger's index. Both engines can open with a range of writes missing in the middle: after a flipped bit in a
+ * write-ahead file, or a power cut that lost the end of the older of two. The tree's contents follow from its size, but nothing says how
+ * many bodies and checkpoints the index must hold. So every index write is numbered, and more numbers are kept than the write-ahead files
+ * can hold: a missing number is a missing write.
  */
 
 import { LedgerDamagedError } from '../errors.js';
@@ -13,7 +13,7 @@ import { readUint53, writeUint53 } from '../raft-log/block.js';
 const PREFIX = 0x57; // W
 /** A write has some 600 bytes at least, and three memtables of 4 MiB may be unflushed. */
 const KEPT = 32_768;
-/** Old numbers are removed so many at a time. */
+/** How many old numbers are removed at a time. */
 const AT_ONCE = 4_096;
 
 function numberKey(number: number): Uint8Array {
@@ -42,11 +42,11 @@ function missingIn(found: readonly number[], first: number, synced: number): num
 }
 
 export class WriteNumbers {
-  /** The oldest number that is kept; each write says it. */
+  /** The oldest number that is kept. Every write stores it. */
   #first: number;
   #last: number;
   #hasGap: boolean;
-  /** On disk, to be removed with the next write. */
+  /** Numbers on disk that the next write removes. */
   #outdated: readonly number[] = [];
 
   private constructor(found: readonly number[], first: number, hasGap: boolean) {
@@ -69,7 +69,7 @@ export class WriteNumbers {
       }),
     );
     const marker = await readingLedger(index.get(SYNC_KEY));
-    // One of before the numbers is empty.
+    // A marker from before writes were numbered is empty.
     const read = (payload: Uint8Array): number => (payload.length === 8 ? numberIn(payload) : 0);
     const synced = marker === undefined ? 0 : openedValue(SYNC_KEY, marker, 'marker of the last sync', read);
     const missing = missingIn(found, first, synced);
@@ -78,7 +78,7 @@ export class WriteNumbers {
     return new WriteNumbers(found, first, missing !== null);
   }
 
-  /** A write is missing that was never synced, and perhaps others that came after it. */
+  /** Whether an unsynced write is missing, and perhaps later ones too. */
   get hasGap(): boolean {
     return this.#hasGap;
   }
@@ -89,7 +89,7 @@ export class WriteNumbers {
     this.#first = this.#last + 1;
   }
 
-  /** What the next write must say beside its own. */
+  /** The operations to add to the next write. */
   next(): readonly Operation[] {
     this.#last += 1;
     const outdated = [...this.#outdated];
@@ -104,7 +104,7 @@ export class WriteNumbers {
     ];
   }
 
-  /** Written to sync all that stands before it. */
+  /** The operation that is written to sync all earlier writes. */
   syncMarker(): Operation {
     return putSealed(SYNC_KEY, payloadOf(this.#last));
   }

@@ -1,4 +1,4 @@
-/** What one call of `persist` writes, and the log after it. */
+/** Plans the writes of one `persist` call, and the state of the log after them. */
 
 import type { LogBatch } from '../../raft/storage.js';
 import type { Entry, HardState } from '../../raft/types.js';

@@ -25,7 +25,7 @@ const HASH = 32;
 const kindCodes: Record<EntryKind, number> = { command: 1, noop: 2, config: 3 };
 const kindOf = new Map(Object.entries(kindCodes).map(([kind, code]) => [code, kind as EntryKind]));
 
-/** Stands before the first block. */
+/** The previous hash of the first block. */
 export const NO_HASH: Uint8Array = new Uint8Array(HASH);
 
 export interface Block {

@@ -1,10 +1,10 @@
 /**
- * The guard: a second, independent memory of what the log has promised, in a file outside the database. RocksDB and
- * LevelDB both open without an error after a deleted or damaged write-ahead file, with entries or a vote missing; the
- * guard is how a start notices (RAFT pitfalls: a follower that lost acknowledged entries at its end; a forgotten vote).
+ * The guard file: an independent copy, outside the database, of the term, vote and last index that the log has acknowledged. RocksDB and
+ * LevelDB both open without an error after a write-ahead file was deleted or damaged, although entries or a vote are missing. The guard
+ * lets a start detect that, since Raft is unsafe if a follower loses acknowledged entries or forgets a vote.
  *
- * Invariant: the guard never claims more than the log holds. Term and vote are durable in the log first, then here,
- * then anybody may be told. The last index trails by at most `GUARD_LAG_MS`; before a truncation it is lowered first.
+ * Invariant: the guard never claims more than the log holds. Term and vote become durable in the log first, then here, and only then are
+ * they acknowledged. The last index lags by at most `GUARD_LAG_MS`, and is lowered before a truncation.
  */
 
 import type { HardState, LogIndex, NodeId, Term } from '../../raft/types.js';
@@ -27,7 +27,7 @@ export interface GuardState {
   readonly lastIndex: LogIndex;
   /** Hash of the block that ends at `lastIndex`; null after a truncation into a block, until the next write. */
   readonly lastHash: Uint8Array | null;
-  /** The ledger was durable with its image of this applied entry. Older than that, it has lost something. */
+  /** The applied index of the last durable ledger image. A ledger that is older has lost data. */
   readonly ledgerIndex: number;
 }
 
@@ -62,7 +62,7 @@ export class Guard {
   readonly #file: SlotFile;
   #saved: GuardState;
   #wanted: GuardState;
-  /** Writes happen one after the other; once one has failed, every later link fails. */
+  /** Serialises writes. Once one has failed, all later ones fail. */
   #writes: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | null = null;
   #failure: StorageFailedError | null = null;
@@ -73,12 +73,12 @@ export class Guard {
     this.#wanted = state;
   }
 
-  /** What is durable, or will be with the writes already asked for. */
+  /** The state that is durable, or will be once the requested writes complete. */
   get state(): GuardState {
     return this.#wanted;
   }
 
-  /** A lazy write has failed: nothing may be acknowledged any more. */
+  /** Set once a write has failed, even a deferred one. Nothing may be acknowledged after that. */
   get failure(): StorageFailedError | null {
     return this.#failure;
   }
@@ -90,7 +90,7 @@ export class Guard {
     return this.#writes;
   }
 
-  /** Becomes durable within GUARD_LAG_MS, many notes in one write. */
+  /** Records a change that becomes durable within GUARD_LAG_MS. Many changes share one write. */
   note(change: Pick<GuardState, 'lastIndex' | 'lastHash'> | Pick<GuardState, 'ledgerIndex'>): void {
     this.#wanted = { ...this.#wanted, ...change };
     this.#timer ??= setTimeout(() => {
@@ -108,7 +108,7 @@ export class Guard {
     }
   }
 
-  /** For a handle that was opened for inspection: nothing is written. */
+  /** For a handle that was opened for inspection. */
   abandon(): Promise<void> {
     return this.#file.close();
   }
@@ -126,7 +126,7 @@ export class Guard {
   }
 }
 
-/** Does the log hold everything that the guard proves to have been durable? @throws LogDamagedError when not. */
+/** Checks that the log holds everything that the guard proves to have been durable. @throws LogDamagedError if it does not */
 export function checkAgainstGuard(
   guard: GuardState,
   log: HardState & { readonly lastIndex: LogIndex },

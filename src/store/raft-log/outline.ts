@@ -1,12 +1,12 @@
 /**
- * What the log database holds beside its blocks, and how the log is walked.
+ * The keys of the log database, the values beside its blocks, and the walk that verifies the block chain.
  *
- *   'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → incarnation
- *   'F' → where the log begins, once it was trimmed (./trim.ts)
+ *    'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → incarnation
+ *    'F' → where the log begins, once it was trimmed (./trim.ts)
  *
- * A start walks only the log's end. The journal tells of every block that is missing (../journal/journal.ts); what stands in the last
- * `WALKED_BYTES` is looked at as well, because a disk that loses power may not have kept what it said it had. Older blocks are checked
- * whenever they are read, and all together by `verifyAll`. Where each term began before the walk, the outline says.
+ * A start walks only the log's tail. The journal reports every missing block (../journal/journal.ts), but the last `WALKED_BYTES` are
+ * checked too, because a disk that loses power may drop writes that it had acknowledged. Older blocks are checked whenever they are read,
+ * and by `verifyAll`. The outline records where each earlier term began.
  */
 
 import type { Entry, HardState, LogIndex, NodeId, Term } from '../../raft/types.js';
@@ -33,7 +33,7 @@ export function blockKey(index: number): Uint8Array {
   return key;
 }
 
-/** After every block key. */
+/** Sorts after every block key. */
 export const BLOCKS_END: Uint8Array = Uint8Array.of(BLOCK_PREFIX + 1);
 
 export interface TermRun {
@@ -47,7 +47,7 @@ export interface Boundary {
   readonly previousHash: Uint8Array;
 }
 
-/** Written in one batch with the first entry of a term, and when entries are removed. */
+/** The first index of each term. It is written in the same batch as a term's first entry, and when entries are removed. */
 export interface Outline {
   readonly termRuns: readonly TermRun[];
 }
@@ -86,7 +86,10 @@ async function required<T>(...question: Parameters<typeof readRecord<T>>): Promi
   return found;
 }
 
-/** What the log keeps beside its blocks: sealed maps of version 1. Null: there is none. @throws LogDamagedError when it is damaged */
+/**
+ * Reads one of the sealed version-1 maps that the log keeps beside its blocks; null if it is absent. @throws LogDamagedError if it is
+ * damaged
+ */
 export async function readRecord<T>(
   store: KeyValueStore,
   key: Uint8Array,
@@ -104,7 +107,7 @@ export async function readRecord<T>(
   });
 }
 
-/** A database that cannot read back what it was given is damage of the log. */
+/** Reports a failed database read as damage of the log. */
 export async function reading<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
@@ -125,7 +128,7 @@ export interface Walked extends LogEnd {
   readonly termRuns: readonly TermRun[];
 }
 
-/** Where a start begins to walk: `WALKED_BYTES` before the end, or at the `first` block, right after what was trimmed. */
+/** Where the walk at a node's start begins: `WALKED_BYTES` before the end, or at the `first` block if the log is shorter. */
 export async function startOfEnd(store: KeyValueStore, first: Boundary): Promise<Boundary> {
   let bytes = 0;
   let start = first;
@@ -133,7 +136,7 @@ export async function startOfEnd(store: KeyValueStore, first: Boundary): Promise
     store.iterate({ gte: blockKey(first.index), lt: BLOCKS_END, reverse: true }, (_key, value) => {
       bytes += value.length;
       if (bytes < WALKED_BYTES) return true;
-      // A damaged one is met again by the walk that begins further back.
+      // A damaged block is skipped here; the walk begins further back and reports it.
       const block = decodeBlock(value);
       if (block === null) return true;
       start = { index: block.firstIndex, previousHash: block.previousHash.slice() };
@@ -243,7 +246,7 @@ export function hole(what: string): LogDamagedError {
 
 /** `runs` after `entries` have been appended to a log that ended in `lastTerm`. */
 export function extendRuns(runs: readonly TermRun[], entries: readonly Entry[]): readonly TermRun[] {
-  let last = runs.at(-1)?.term; // none: the first entry begins a run
+  let last = runs.at(-1)?.term; // undefined: the first entry begins a run
   const added: TermRun[] = [];
   for (const { index, term } of entries) {
     if (term === last) continue;

@@ -1,11 +1,11 @@
 /**
- * The Raft log on disk: what consensus declares in src/raft/storage.ts, over a database of its own and the guard file.
+ * The Raft log on disk. It implements src/raft/storage.ts over its own database and the guard file.
  *
- * Order of one persist, and what holds if we crash after each step:
- *   1. only when entries are removed: the guard's last index is lowered. The log still holds more than the guard says.
- *   2. one synced batch: hard state, removals, blocks, outline. All of it or nothing is there; nobody has been told.
- *   3. only when term or vote changed: the guard says so too. Now a start would notice if the database forgot it.
- *   4. `done`. The guard's last index follows within 100 ms.
+ * The steps of one persist, and what holds after a crash at each:
+ * 1. If entries are removed, the guard's last index is lowered. The log still holds more than the guard says.
+ * 2. One synced batch writes hard state, removals, blocks and outline atomically. Nothing has been acknowledged yet.
+ * 3. If term or vote changed, the guard is updated. From now on a start would notice if the database lost them.
+ * 4. `done` is called. The guard's last index follows within 100 ms.
  */
 
 import { requireBelowLast, requireContiguous } from '../../raft/storage.js';
@@ -50,7 +50,7 @@ import {
 
 const INITIAL_HARD_STATE: HardState = { term: 0 as Term, vote: null, commit: 0 as LogIndex };
 
-/** What an empty log holds from its first moment, so that an empty database is never taken for one. */
+/** The initial contents of an empty log, so that an empty database is never mistaken for an empty log. */
 export function initialLogContent(): readonly Operation[] {
   return [
     { type: 'put', key: HARD_STATE_KEY, value: encodeHardState(INITIAL_HARD_STATE) },
@@ -76,7 +76,7 @@ export async function openRaftLog(
   guard: Guard,
   options: {
     readonly readOnly: boolean;
-    /** A read met damage. Awaited before the reader is told. */
+    /** Called when a read finds damage, and awaited before the reader gets the error. */
     readonly damaged?: (error: LogDamagedError) => Promise<void>;
   },
 ): Promise<OpenRaftLog> {
@@ -231,7 +231,7 @@ class RaftLog implements OpenRaftLog {
       else if (cut !== undefined && cut <= this.#state.lastIndex) await this.#truncateAndAppend(cut, batch);
       else await this.#commit(this.#state, [], batch);
     } catch (error) {
-      // Whatever failed, what is on disk is unknown now: this handle acknowledges nothing any more.
+      // After any failure the state on disk is unknown, so this handle acknowledges nothing more.
       this.#failure = asError(error);
       throw error;
     } finally {
@@ -263,7 +263,7 @@ class RaftLog implements OpenRaftLog {
     });
   }
 
-  /** A snapshot takes the place of every entry: one batch, so that a crash leaves the old log or the new one. */
+  /** Replaces every entry by a snapshot, in one batch, so that a crash leaves either the old log or the new one. */
   #restart(base: LogBase, batch: LogBatch): Promise<void> {
     return this.#alone(async () => {
       await this.#compaction?.catch(() => undefined);
@@ -283,7 +283,7 @@ class RaftLog implements OpenRaftLog {
     });
   }
 
-  /** After the reads in flight, with later ones waiting. */
+  /** Runs `work` after the reads in flight, while later reads wait. */
   async #alone(work: () => Promise<void>): Promise<void> {
     let release = (): void => undefined;
     this.#truncations += 1;
@@ -319,12 +319,12 @@ class RaftLog implements OpenRaftLog {
     if (to <= this.#marker.index) return;
     const marker = await this.#noting(planTrim(this.#store, this.#marker, to));
     if (marker === null) return;
-    // An earlier trim may have copied such entries into the newest file.
+    // An earlier trim may have copied retired entries into the newest file.
     if (this.#marker.index < this.#retired) this.#store.retire?.();
     await this.#store.batch([{ type: 'put', key: MARKER_KEY, value: encodeMarker(marker) }], true);
     this.#marker = marker;
     this.#state = trimmedOutline(this.#state, marker);
-    // A read that began before may still walk the blocks that go.
+    // An earlier read may still be using the blocks that are about to be removed.
     await Promise.allSettled(this.#reads);
     await removeTrimmed(this.#store, marker);
   }
@@ -359,7 +359,7 @@ class RaftLog implements OpenRaftLog {
     return { state: { ...kept, lastIndex: (cut - 1) as LogIndex, lastHash: hash.slice() }, removals };
   }
 
-  /** The blocks are not what was written: noted before the reader is told, so that the next start looks at all. */
+  /** Records damage before the reader gets the error, so that the next start examines the whole log. */
   async #noting<T>(work: Promise<T>): Promise<T> {
     try {
       return await work;

@@ -1,18 +1,18 @@
 /**
- * A log of which something is damaged or missing: what is left, what is proven, and how it is made whole in place.
+ * Opens a damaged Raft log, determines what is still proven, and repairs it in place where that is safe.
  *
- * In place only if nothing that this node told anybody is in doubt: term and vote, by the guard, which had them before
- * anybody was told; and the last entry that it acknowledged, by the end of the log itself, which must be intact and no
- * lower than the guard's. Then the damaged part and all after it are removed, and every entry up to that end is fetched
- * again, committed. Until it has them the node votes for nobody, stands for nothing and acknowledges nothing.
+ * A repair is safe only if everything that this node acknowledged is known. The guard proves term and vote, because it had them before they
+ * were acknowledged. The log's own end proves the last acknowledged entry, if it is intact and not below the guard's. The damaged part and
+ * everything after it are then removed, and every entry up to that end is fetched again once committed. Until then the node does not vote,
+ * stand for election or acknowledge entries.
  *
- * A batch that the journal has lost may have removed entries, which are back then. Each block names the one before it, so what is kept
- * is a log that this node once had, but perhaps not its last one: nothing of it counts as committed before a peer has shown the same end.
+ * A batch that the journal has lost may have removed entries, which then reappear. Blocks are hash-chained, so what is kept is a log that
+ * this node once had, but perhaps not its last one. None of it counts as committed until a peer has shown the same end.
  *
- *   'R' → marker of a repair: how far entries must reach before the node may take part again, and what was found
+ *    'R' → repair marker: the index that the log must reach before the node takes part again, and the damage found
  *
- * It is written in one batch with the removal: a crash at any point leaves the damage, or a repair that goes on. Damage that is met during
- * a repair takes nothing back: entries must still reach as far as they had to.
+ * The marker is written in the same batch as the removal, so a crash leaves either the damage or a repair in progress. Further damage
+ * during a repair never lowers that index.
  */
 
 import type { RaftLogStore } from '../../raft/storage.js';
@@ -44,11 +44,11 @@ export const REPAIR_KEY: Uint8Array = Uint8Array.of(0x52); // R
 
 export interface SuspectLog {
   readonly error: LogDamagedError;
-  /** Null: only a new node can take this one's place. */
+  /** Null if the log cannot be repaired, so that the node must be replaced. */
   readonly repair: {
     /** Entries up to here must be fetched. */
     readonly until: LogIndex;
-    /** They are there: the next start is an ordinary one. */
+    /** Call this once the entries have been fetched. The next start is then an ordinary one. */
     finish(): Promise<void>;
   } | null;
 }
@@ -59,8 +59,8 @@ export interface FoundLog {
 }
 
 /**
- * Opens a log for a node that is to run. Never throws for damage: what cannot be trusted is `suspect`.
- * @param checkOwner throws LogDamagedError when the database has lost its beginning
+ * Opens the log of a starting node. Damage is reported in `suspect` and never thrown.
+ * @param checkOwner throws LogDamagedError when the database has lost its first record
  */
 export async function openLogOrSuspect(
   store: KeyValueStore,
@@ -97,7 +97,7 @@ export async function openLogOrSuspect(
   }
 }
 
-/** A block was found damaged while the node ran: the next start must look at all of them. */
+/** Records that a block was found damaged at run time, so that the next start examines all blocks. */
 async function noteDamage(store: KeyValueStore, error: LogDamagedError): Promise<void> {
   const until = (await readRepair(store))?.until ?? 0;
   const value = encodeRepair({ until, planned: false, error });
@@ -105,9 +105,9 @@ async function noteDamage(store: KeyValueStore, error: LogDamagedError): Promise
 }
 
 interface PendingRepair {
-  /** Entries must reach this far before the node takes part again; 0: nothing was promised of damaged ones yet. */
+  /** The index that the log must reach before the node takes part again; 0 if no repair has been planned yet. */
   readonly until: number;
-  /** False: damage was seen since, and the log must be looked at as a whole. */
+  /** False if damage was found after the last plan, so that the whole log must be examined. */
   readonly planned: boolean;
   readonly error: LogDamagedError;
 }
@@ -116,7 +116,7 @@ function encodeRepair({ until, planned, error }: PendingRepair): Uint8Array {
   return seal(REPAIR_KEY, encode({ v: 1, until, planned, code: error.code, what: error.what }));
 }
 
-/** @throws LogDamagedError when it cannot be read: nobody knows then how far entries must reach */
+/** @throws LogDamagedError if the marker cannot be read, since the index to reach is then unknown */
 const readRepair = (store: KeyValueStore): Promise<PendingRepair | null> =>
   readRecord(store, REPAIR_KEY, 'marker of a repair', (reader) => {
     const until = reader.uint('until');
@@ -141,7 +141,7 @@ interface RepairPlan {
   readonly operations: readonly Operation[];
 }
 
-/** Null when something that this node may have told cannot be proven. */
+/** Returns null if something that this node may have acknowledged cannot be proven. */
 async function planRepair(
   store: KeyValueStore,
   guard: Guard,
@@ -153,7 +153,7 @@ async function planRepair(
   const survey = await surveyBlocks(store, marker);
   const { term, vote, lastIndex } = guard.state;
   const hardState = await provenHardState(store, guard);
-  // Without an intact end nobody can say what was acknowledged last. A repair that was planned has said it.
+  // Without an intact end the last acknowledged entry is unknown, unless an earlier repair plan recorded it.
   const lost = store.loss;
   const endMissing =
     lost !== null &&
@@ -187,7 +187,7 @@ async function hasHardState(store: KeyValueStore): Promise<boolean> {
   return (await reading(store.get(HARD_STATE_KEY))) !== undefined;
 }
 
-/** From the log, or, when only that record is damaged, from the guard; null when it is gone altogether. */
+/** The hard state from the log, or from the guard if that record is damaged; null if the record is missing altogether. */
 async function provenHardState(store: KeyValueStore, guard: Guard): Promise<HardState | null> {
   if (!(await hasHardState(store))) return null;
   try {
@@ -204,9 +204,9 @@ interface Survey {
   readonly keptIndex: LogIndex;
   /** The last entry of the last block. */
   readonly lastIndex: number;
-  /** Of the last block; null: there is none. */
+  /** The key of the last block; null if there is none. */
   readonly lastKey: Uint8Array | null;
-  /** The last block is the damaged one: where it ended is not known. */
+  /** True if the last block is damaged, so that the end of the log is unknown. */
   readonly endDamaged: boolean;
   readonly termRuns: readonly TermRun[];
   /** Every block that does not belong to that chain. */
@@ -218,7 +218,7 @@ async function surveyBlocks(store: KeyValueStore, marker: LogMarker): Promise<Su
   let hash = marker.hash;
   let broken = false;
   let termRuns: readonly TermRun[] = [];
-  /** The newest block of the chain, and what there was before it. */
+  /** The newest block of the chain, and the survey's state before that block. */
   let tip: { readonly key: Uint8Array; readonly next: number; readonly termRuns: readonly TermRun[] } | null =
     null;
   let last: { readonly block: Block | null; readonly key: Uint8Array } | null = null;
@@ -236,7 +236,7 @@ async function surveyBlocks(store: KeyValueStore, marker: LogMarker): Promise<Su
         termRuns = extendRuns(termRuns, block.entries);
       } else {
         if (!broken && tip !== null && Buffer.compare(key, blockKey(next)) < 0) {
-          // Both hold an entry: the one that was written first had been removed.
+          // The two blocks overlap, so the one that was written first had been removed.
           removals.push({ type: 'del', key: tip.key });
           ({ next, termRuns } = tip);
         }
@@ -258,7 +258,7 @@ async function surveyBlocks(store: KeyValueStore, marker: LogMarker): Promise<Su
   };
 }
 
-/** Stands for a log that must not be used: the node stays up for inspection and takes no part. */
+/** A stand-in for a log that must not be used. The node stays up for inspection, but takes no part in consensus. */
 function closedLog(error: LogDamagedError): OpenRaftLog {
   const refuse: Pick<RaftLogStore, 'load' | 'persist' | 'read' | 'compact'> = {
     load: (done) => process.nextTick(done, error),

@@ -1,13 +1,14 @@
 /**
- * The front of the log: where it begins, and how it is given up.
+ * Trims the front of the log, and records where the log begins.
  *
- *   'F' → marker: index, term and cluster time of the last entry that is gone, and the hash of the block that ended with it
+ *    'F' → marker: index, term and cluster time of the last removed entry, and the hash of the block that ended with it
  *
- * Order of a compaction, and what holds if we crash after each step:
- *   1. the marker, in a synced batch of its own. The log begins after it; blocks below it are leftovers.
- *   2. the blocks below are removed, unsynced, and their space is given back. What a crash leaves of them is removed by
- *      the next compaction, and nobody reads it: every walk and read begins after the marker.
- * So a log without a marker that does not begin at entry 1, or does not continue the marker's hash, is damaged, not trimmed.
+ * The steps of a compaction, and what holds after a crash at each:
+ * 1. The marker is written in its own synced batch. The log begins after it; earlier blocks are leftovers.
+ * 2. The earlier blocks are removed without a sync, and their space is freed. The next compaction removes any that a crash leaves. They are
+ *   never read, because every walk and read begins after the marker.
+ *
+ * So a log is damaged, not trimmed, if it has no marker and does not begin at entry 1, or does not continue the marker's hash.
  */
 
 import { NO_BASE, type LogBase } from '../../raft/storage.js';
@@ -22,11 +23,11 @@ import { seal } from '../sealed-value.js';
 export const MARKER_KEY: Uint8Array = Uint8Array.of(0x46); // F
 
 export interface LogMarker extends LogBase {
-  /** What the first block names as the hash before it; zeros after a snapshot, which no block precedes. */
+  /** The previous hash of the first block; zeros after a snapshot, which no block precedes. */
   readonly hash: Uint8Array;
 }
 
-/** A log from which nothing was ever removed. */
+/** The marker of a log that was never trimmed. */
 export const NO_MARKER: LogMarker = { ...NO_BASE, hash: NO_HASH };
 
 export function encodeMarker({ index, term, time, hash }: LogMarker): Uint8Array {
@@ -78,7 +79,7 @@ export async function checkFirstBlock(
   }
 }
 
-/** The marker with which whole blocks up to `to` go; null when there is none to remove. */
+/** The marker for removing all whole blocks up to `to`; null if there is none to remove. */
 export async function planTrim(
   store: KeyValueStore,
   present: LogMarker,
@@ -95,7 +96,7 @@ export async function planTrim(
   return { index, term, time, hash: before.hash.slice() };
 }
 
-/** Step 2: removes what stands before the marker. */
+/** Step 2: removes the blocks before the marker. */
 export async function removeTrimmed(store: KeyValueStore, marker: LogMarker): Promise<void> {
   const end = blockKey(marker.index + 1);
   await store.clear({ gte: blockKey(0), lt: end });

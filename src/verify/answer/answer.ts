@@ -1,4 +1,4 @@
-/** The one answer to a question about a moment or a certificate, from the answers to its parts (docs/reference/formats.md, "The answer"). */
+/** Combines the partial answers about a moment or a certificate into one answer (docs/formats.md, "The answer"). */
 
 import type { LeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
@@ -6,15 +6,15 @@ import type { MomentParts } from '../moment/index.js';
 import type { Findings } from './findings.js';
 
 export type Answer =
-  /** Everything is shown, with doubts dated after the moment. */
+  /** Everything is proven, and the doubts file is dated after the moment. */
   | 'yes'
-  /** Nothing speaks against it, but something is missing that could. */
+  /** No evidence contradicts it, but evidence that could is missing. */
   | 'provisional'
   /** A doubt applies: a key was stolen, a clock was faulty, or records were lost. */
   | 'inDoubt'
   /** The evidence shows the opposite. */
   | 'no'
-  /** The evidence shows neither. */
+  /** The evidence proves neither yes nor no. */
   | 'notShown'
   /** A signature or a digest is wrong. */
   | 'altered';
@@ -46,7 +46,7 @@ export interface Judged {
 
 export type PartAnswer = Extract<Answer, 'yes' | 'no' | 'notShown' | 'altered'>;
 
-/** A failure whose record is not given may have come after the moment. */
+/** Without its record the time of a failure is unknown, so it may have come after the moment. */
 const byFailure = (failure: MomentParts['failure']): PartAnswer =>
   failure?.time == null ? 'notShown' : 'no';
 
@@ -63,7 +63,7 @@ export function issuingAnswer(parts: MomentParts): PartAnswer {
   return issuing.because === 'RESTRICTED' ? 'no' : 'notShown';
 }
 
-/** Whether the numbers of the audits show that none is left out which could have given a new lease. */
+/** Whether the audit numbers are consecutive, so that no omitted audit could have renewed the lease. */
 function isUnbroken({ inForce, before, after }: MomentParts): boolean {
   if (inForce === null || after === null) return false;
   const numbers = new Set([inForce, before ?? inForce, after].map(({ statement }) => statement.sequence));
@@ -90,7 +90,7 @@ export function conclude(
   const answer = worstOf(parts, doubts) ?? (lacking.length === 0 ? 'yes' : 'provisional');
   const covered = answer === 'yes' || answer === 'provisional';
   const asOf = doubts.asOf ?? signedAt;
-  // A no rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
+  // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
   const isByFile = covered || (answer === 'inDoubt' && doubts.unproven.length === 0);
   const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
   return { answer, covered, missing: covered ? lacking : [], doubts, knownAt };

@@ -1,4 +1,4 @@
-/** Doubts, and what an answer lacks, in words. */
+/** Messages that describe doubts and missing evidence. */
 
 import type { LeapTable } from '../../time/leap-table.js';
 import { taiNs } from '../../time/types.js';
@@ -38,7 +38,7 @@ export function doubtReason({ cause, node, reported, since, until }: Doubt, leap
   }
 }
 
-/** A doubt with its record, and the order that changed it. */
+/** Describes a doubt with its record number, and the order that amended it, if any. */
 export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Said {
   const { id, amendment } = doubt;
   const reason = doubtReason(doubt, leapTable);

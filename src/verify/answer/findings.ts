@@ -1,4 +1,4 @@
-/** What the given doubts files say about a certificate or a moment, and whether they are new enough to say it. */
+/** Evaluates doubts files for a certificate or a moment, and checks that they are recent enough. */
 
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
@@ -21,7 +21,7 @@ export interface Findings {
     | 'unknown';
   /** The date of the file; null without one. */
   readonly asOf: TaiNs | null;
-  /** The doubts that apply. They count in every state. */
+  /** The doubts that apply, whatever `state` is. */
   readonly standing: readonly Doubt[];
   /** Those of `standing` that the caller read from the log, and that no doubts file proves. */
   readonly unproven: readonly Doubt[];
@@ -36,8 +36,8 @@ export interface OtherDeviceRefusal {
 }
 
 /**
- * Verifies all files and returns the newest, because a doubt can be withdrawn as well as added. A recovery can lose a doubt that
- * nobody withdrew, so those of other histories are added to it. Null if no file is given.
+ * Verifies all files and returns the newest, because doubts can be withdrawn as well as added. A recovery can lose a doubt that nobody
+ * withdrew, so doubts from files of other log histories are merged in. Null if no file is given.
  */
 export function newestDoubts(
   files: readonly Uint8Array[],
@@ -73,7 +73,7 @@ const historyOf = ({ recoveries, doubts }: VerifiedDoubts): string =>
     ...doubts.filter(({ cause }) => cause === 'recovery').map(({ reported }) => reported),
   ].join();
 
-/** Whether a doubt covers one of another history, or people have amended it since. Ids are used again after a recovery. */
+/** Whether `known` covers a doubt from another log history, or is an amended version of it. Ids are reused after a recovery. */
 function replaces(known: Doubt, other: Doubt): boolean {
   if (known.cause !== other.cause || known.node !== other.node) return false;
   const isSame =
@@ -93,7 +93,7 @@ export interface Horizon {
 
 export interface DoubtSources {
   readonly file: VerifiedDoubts | null;
-  /** What the log shows where the cluster has no complete doubts file. It can only make an answer worse. */
+  /** Doubts read from the log of a cluster that has no complete doubts file. They can only make an answer worse. */
   readonly inLog: readonly Doubt[];
 }
 
@@ -126,7 +126,7 @@ export const certificateOf = ({
   measured: measuredAt,
 });
 
-/** @param recoveries how many its receipt shows */
+/** @param recoveries the number of recoveries that the certificate's receipt shows */
 export const findingsOfCertificate = (
   sources: DoubtSources,
   statement: TimeAuditStatement,

@@ -72,7 +72,9 @@ function around(
   ];
 }
 
-/** The moment in TAI. Where no audit of its month is given and a leap second may lie before it, it includes both readings. */
+/**
+ * Converts the moment to TAI. If no audit of its month is given and a leap second may precede it, the interval covers both possibilities.
+ */
 export function taiOf({ read, posixSeconds }: UtcMoment, audits: readonly Audit[]): TaiInterval {
   const [earlier, later] = around(posixSeconds, audits);
   const offset = taiMinusUtcAtPosix(posixSeconds, leapTableOf(audits));

@@ -1,4 +1,4 @@
-/** The parts of an answer about a moment, in sentences for a judge: "vouched for", never "was right". */
+/** Messages for the parts of an answer about a moment. They are worded for a court: "vouched for", never "was right". */
 
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';

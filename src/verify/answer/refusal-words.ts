@@ -1,4 +1,4 @@
-/** Why evidence does not hold, for a reader who knows nothing of logs. */
+/** Messages that explain to a lay reader why evidence does not verify. */
 
 import type { GenesisError } from '../genesis.js';
 import type { MomentRefusal, QuestionRefusal } from '../moment/index.js';

@@ -1,4 +1,4 @@
-/** What terminal, console and verify.html say, before it is drawn. Every string is text, never markup. */
+/** Bilingual text and its layout, shared by terminal, console and verify.html. Every string is plain text, never markup. */
 
 import { safeText } from '../../base/safe-text.js';
 import { formatNs } from '../../time/length-text.js';
@@ -7,13 +7,13 @@ import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { formatJst, formatUtc } from '../../time/utc-label.js';
 import type { Language } from '../../base/language.js';
 
-/** One thing in both languages, side by side, so that neither is forgotten when the other changes. */
+/** A message in both languages, kept side by side so that neither is forgotten when the other changes. */
 export type Said = Readonly<Record<Language, string>>;
 
 export const said = (en: string, ja: string): Said => ({ en, ja });
 export const same = (text: string): Said => said(text, text);
 
-/** Sentences, one after the other. */
+/** Concatenates sentences, skipping nulls. */
 export const joined = (...parts: readonly (Said | null)[]): Said => {
   const given = parts.filter((part) => part !== null);
   return said(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
@@ -22,7 +22,7 @@ export const joined = (...parts: readonly (Said | null)[]): Said => {
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
 
 export interface Line {
-  /** Its name in the output of taactl, which is shorter than `label`. */
+  /** The line's name in the output of taactl; shorter than `label`. */
   readonly field?: string;
   readonly label: Said;
   readonly text: Said;
@@ -43,19 +43,19 @@ export interface Presentation {
   readonly sections: readonly Section[];
 }
 
-/** Somebody else's words within a sentence: they cannot turn around what follows them. */
+/** Wraps untrusted text in Unicode isolates, so that it cannot change the direction of the rest of the sentence. */
 export const isolated = (text: string): string => `\u2068${safeText(text)}\u2069`;
 
 export const length = (ns: bigint, sign = false): string =>
   formatNs(ns, sign).replace('us', 'µs').replace(' ', '\u00a0');
 
-/** In English UTC, in Japanese the time of Japan; with the decimals that it has. */
+/** Formats an instant as UTC in English and as JST in Japanese, without trailing zeros. */
 export function instant(time: TaiNs, leapTable: LeapTable = builtinLeapTable): Said {
   const short = (label: string): string => label.replace('T', ' ').replace(/\.?0*(Z|\+09:00)$/, '');
   return said(`${short(formatUtc(time, leapTable))} UTC`, `${short(formatJst(time, leapTable))}（日本時間）`);
 }
 
-/** Rounded down, for the dates of reports and files. */
+/** Formats an instant rounded down to the second, for the dates of reports and files. */
 export const wholeSecond = (time: TaiNs, leapTable: LeapTable): Said =>
   instant(taiNs(time - (time % NS_PER_S)), leapTable);
 

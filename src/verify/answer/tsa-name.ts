@@ -28,7 +28,7 @@ const shortNames: Readonly<Record<string, string>> = {
 
 const BMP_STRING = 0x1e;
 
-/** As far as they can be read: certificates of other authorities may hold anything there. */
+/** Returns the attributes up to the first malformed one: certificates of other authorities may hold anything there. */
 function attributesOf(subject: Uint8Array | undefined): readonly (readonly [type: string, value: string])[] {
   if (subject === undefined) return [];
   const attributes: [string, string][] = [];

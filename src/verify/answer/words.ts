@@ -1,4 +1,4 @@
-/** The words and the colour of an answer. Terminal, console and verify.html all show these, in English or Japanese. */
+/** Describes an answer as text and colour. Terminal, console and verify.html all show this, in English or Japanese. */
 
 import type { JudgedMoment } from '../moment/index.js';
 import type { LeapTable } from '../../time/leap-table.js';
@@ -51,7 +51,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     'the clock was vouched for, and the TSA was permitted to issue',
     '時計は保証され、TSA は発行を許可されていました',
   );
-  // The signer first: what the clock of this TSA did is beside the point if the token is another's.
+  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
   const reason =
     parts.findLast((part) => part.field === 'signer' && part.answer === answer) ??
     parts.find((part) => part.answer === answer);
@@ -89,7 +89,7 @@ export function describeRefusal(refusal: Refusal): AnswerWords {
 }
 
 /**
- * For a certificate that was not verified: a doubt is told as everywhere else, but the absence of one is no yes.
+ * Describes the doubts about a certificate that was not verified. A doubt is worded as usual, but having none does not mean yes.
  * @returns a headline only if a doubt applies
  */
 export function describeFindings(
@@ -108,7 +108,7 @@ export function describeFindings(
   return { headline: judged.answer === 'inDoubt' ? words : null, lines: words.lines };
 }
 
-/** @param reason unless a doubt applies */
+/** @param reason used for the title unless a doubt applies */
 function describe(judged: Judged, reason: Said, name: string | null, lines: readonly Line[]): AnswerWords {
   const { answer, device, doubts, missing, knownAt, leapTable } = judged;
   const [tone, word] = answers[answer];

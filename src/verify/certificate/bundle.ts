@@ -119,7 +119,7 @@ export function verifyCertificateBundle(
   }
   const statement = verifyStatement(bundle.certificate, trust, verifier);
   if (!statement.ok) return refuse([[statement.code, statement.message]]);
-  // The second time with the name of the measuring node, whose own time-stamp does not count. Only the statement has told it.
+  // Verify again, now that the statement has named the measuring node, whose own time-stamp does not count.
   const measurer = statement.statement.auditor.node;
   const verdict = verifyReceipt(receipt, receiptTrust, measurer);
   if (!verdict.ok) return fromReceipt(verdict.reasons, verdict.detail);
@@ -134,7 +134,7 @@ export function verifyCertificateBundle(
 
 type Fault = readonly [code: BundleRefusalCode, message: string];
 
-/** Where statement, records and receipt are not about the same audit. */
+/** Lists the mismatches between statement, records and receipt, which must describe the same audit. */
 function bindingFaults({ statement, signer }: VerifiedStatement, bundle: ReceiptBundle): readonly Fault[] {
   const { measurement, issuance } = bundle;
   const measured = readMeasurementRecord(measurement.leaf);
@@ -195,14 +195,14 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
   return checks.filter(([holds]) => !holds).map(([, ...fault]) => fault);
 }
 
-/** Where the clocks of other nodes contradict the date that the measuring node states. */
+/** Checks the date that the measuring node states against the clocks of other nodes. */
 function datingFaults(
   { measuredAt, auditor }: TimeAuditStatement,
   { measurement }: ReceiptBundle,
   { timestamped }: CheckpointLines,
 ): readonly Fault[] {
-  // A node stamps only records that it has, so the latest stamp bounds the date, even if one of the clocks is slow.
-  // There is one: the receipt was verified to have a stamp of another node.
+  // A node time-stamps only records that it already has, so the latest stamp bounds the date even if one clock is slow. The verified
+  // receipt has at least one stamp of another node.
   const stamp = Math.max(
     ...timestamped.filter(({ node }) => node !== auditor.node).map(({ seconds }) => seconds),
   );
@@ -233,7 +233,7 @@ const sameWitnesses = (
   { confirmation }: TimeAuditStatement,
 ): boolean => confirmation === null || (confirmation.peers === peers && confirmation.anomaly === anomaly);
 
-/** Whether a certificate says of an audit what its measurement record says. */
+/** Whether a statement agrees with its measurement record. */
 export const statesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
   sameSubject(measured, statement) &&
   sameNumbers(measured.judgement, statement) &&

@@ -87,7 +87,7 @@ export function assembleSignedData(parts: SignedData): Uint8Array {
   return sequence(oid(oids.signedData), explicit(0, signedData));
 }
 
-/** The signature of a CMS with one signer stands at its end. Null if no DER ECDSA signature can stand there. */
+/** Extracts the signature from the end of a CMS with one signer. Null if the last octets cannot be a DER ECDSA signature. */
 export function lastOctets(der: Uint8Array): Uint8Array | null {
   for (let length = SHORTEST_SIGNATURE; length <= LONGEST_SIGNATURE; length++) {
     const at = der.length - length;

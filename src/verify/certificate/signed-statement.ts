@@ -36,10 +36,13 @@ import {
   type CertificateRefusal,
 } from '../../base/x509.js';
 
-/** By the array that holds them: a node uses the few issuing certificates of its cluster for every audit. */
+/** Cache keyed by the identity of the DER array: a node uses its cluster's few issuing certificates for every audit. */
 const parsed = new WeakMap<Uint8Array, Certificate>();
 
-/** As `parseCertificate`, for bytes that are kept and never changed. @throws CertificateError */
+/**
+ * Like `parseCertificate`, but cached. The bytes must never change.
+ * @throws CertificateError
+ */
 export function keptCertificate(der: Uint8Array): Certificate {
   let certificate = parsed.get(der);
   if (certificate === undefined) parsed.set(der, (certificate = parseCertificate(der)));
@@ -185,8 +188,8 @@ export function isStatementBy(
 }
 
 /**
- * What the CMS holds if it is what is expected, which is nearly always the case and costs a third of taking it apart. The signature
- * stands at its end; with that, the parts have exactly one encoding (./cms.ts).
+ * Fast path: rebuilds the expected CMS and compares it, which nearly always matches and costs a third of parsing. Given the signature at
+ * its end, the parts have exactly one encoding (./cms.ts). Null if it does not match.
  */
 function expectedData(
   cms: Uint8Array,

@@ -65,7 +65,7 @@ export interface TimeAuditStatement {
   readonly result: Difference;
   readonly legs: {
     readonly tsaMinusTaa: Difference & {
-      /** Round-trip delay of the sample that decided: the one with the shortest. */
+      /** The shortest round-trip delay; its sample decided the audit. */
       readonly delay: DurNs;
       readonly samples: number;
       /** Timescale in which the audited clock answered. */

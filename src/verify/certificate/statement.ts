@@ -47,7 +47,7 @@ export {
 
 const statementVersion = 1;
 
-// ---- what stands in it, in its order -------------------------------------------------------------------------------
+// ---- the fields, in the order of the encoding -------------------------------------------------------------
 
 const length = int64(durNs);
 const difference = record<Difference>({ low: length, offset: length, high: length, uncertainty: length });
@@ -126,7 +126,7 @@ const contents = fields<Omit<TimeAuditStatement, 'confirmation'>>({
   extensions,
 });
 
-// ---- both directions -----------------------------------------------------------------------------------------------
+// ---- encoding and decoding --------------------------------------------------------------------------------
 
 /** DER of a statement; equal statements give equal bytes. @throws StatementError when it contradicts itself */
 export function encodeStatement(statement: TimeAuditStatement): Uint8Array {

@@ -1,6 +1,6 @@
 /**
- * Which record causes or changes which doubt. The state machine applies `doubtsAfter` to its own records, and whoever reads the log applies
- * it to the same records, so both arrive at the same doubts. What it returns for a record of version 7 is therefore frozen with that version.
+ * Derives doubts from records. The state machine applies `doubtsAfter` to its own records, and readers of the log apply it to the same
+ * records, so both arrive at the same doubts. Its result for a record of version 7 is therefore frozen with that version.
  */
 
 import type { CborMap, CborValue } from '../../base/cbor.js';
@@ -14,7 +14,7 @@ import { MAX_DOUBTS } from './lists.js';
 /** The first state machine version that keeps doubts. */
 export const DOUBTS_VERSION = 7;
 
-/** A fault is noticed only some time after it began. With the slowest profile, two samples of the reference fit into this. */
+/** How long a clock fault may go unnoticed. With the slowest profile, this covers two samples of the reference. */
 export const CLOCK_FAULT_PERIOD = 600n * NS_PER_S;
 /** Further faults of a node lengthen its last doubt, so that one stolen node cannot use up `MAX_DOUBTS`. */
 export const MAX_CLOCK_DOUBTS_EACH = 512;
@@ -28,13 +28,13 @@ export interface KnownDoubts {
 
 export const NO_DOUBTS: KnownDoubts = { doubts: [], unknownUntil: null };
 
-/** How a key was used where the state cannot tell: it knows units only by a hash, and forgets replaced issuing keys. */
+/** Uses of a key that the state cannot determine: it knows units only by a hash, and forgets replaced issuing keys. */
 export interface KeyUses {
   /** The devices that ever had a time-stamping unit with this key, sorted. */
   readonly units: readonly string[];
   /** The node whose issuing key it is or was. */
   readonly node: string | null;
-  /** When the last of these uses ended; null if one lasts. */
+  /** When the last of these uses ended; null if the key is still in use. */
   readonly retired: TaiNs | null;
   /** The signer of the report could not read all of the log, so there may be further uses. */
   readonly partial?: true | undefined;
@@ -74,7 +74,7 @@ type Head = Omit<Doubt, 'cause' | 'since' | 'until'>;
 
 // ---- keys ----------------------------------------------------------------------------------------------------------
 
-/** The key is refused from its report on, so that ends the period. A beginning after the report is taken as the report. */
+/** The period ends with the report, because the key is refused from then on. A later start is clamped to the report. */
 function keyPeriod(record: CborMap, reported: TaiNs): DoubtPeriod {
   const since = instantIn(record, 'since');
   return { since: since === null || since < reported ? since : reported, until: reported };
@@ -141,7 +141,7 @@ export function isClockFault(record: CborMap): boolean {
   if (from === to || reason === 'suspended' || reason === 'machineDisrupted') return false;
   if (reason === 'excessRate') return true;
   if (reason === 'leapLearnt') return isServing(from);
-  // Without a reason, a clock that did not serve has started with the latch of an earlier fault.
+  // A record without a reason, from a clock that was not serving, means that it started with an earlier fault still latched.
   return (to === 'disrupted' || to === 'quarantined') && (reason !== undefined || isServing(from));
 }
 
@@ -161,16 +161,16 @@ function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head
 }
 
 /**
- * Certificates are dated by the faulty clock. So the period ends with its own reading, if that is ahead by a plausible amount. The bounds of
- * that reading are of no use: a disrupted clock has none.
- * @returns null in a new cluster in which nobody has known the time yet
+ * The period of a clock fault. Certificates are dated by the faulty clock, so the period extends to that clock's own reading, if it is
+ * ahead by a plausible amount. The reading's bounds are not used, because a disrupted clock has none.
+ * @returns null in a new cluster in which no node has known the time yet
  */
 function faultPeriod(
   record: CborMap,
   recorded: TaiNs,
 ): { readonly since: TaiNs; readonly until: TaiNs } | null {
   const happened = instantIn(mapIn(record, 'happened'), 'earliest') ?? 0n;
-  // A node that never knew the time states none above zero.
+  // A node that never knew the time reports zero or less.
   const noticed = happened > 0n && happened < recorded + CLOCK_FAULT_PERIOD ? happened : recorded;
   if (noticed <= 0n) return null;
   const reading = instantIn(mapIn(record, 'clock'), 'best') ?? noticed;
@@ -212,7 +212,7 @@ function afterEntering(known: KnownDoubts, leaf: number, record: CborMap): Known
 /** One key can be that of a node and of a unit, and its report then causes two doubts with one id. */
 export const isSameDoubt = (a: Doubt, b: Doubt): boolean => a.id === b.id && a.cause === b.cause;
 
-/** A doubt that is known already only gains devices. One for which there is no room makes all findings "unknown". */
+/** Adds doubts; a known doubt only gains devices. A doubt beyond `MAX_DOUBTS` is dropped, and makes all findings "unknown". */
 export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Doubt[]): KnownDoubts {
   return added.reduce((before: KnownDoubts, doubt): KnownDoubts => {
     const same = before.doubts.find((other) => isSameDoubt(other, doubt));
@@ -226,7 +226,7 @@ export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Dou
   }, known);
 }
 
-/** What `MAX_DOUBTS` limits. */
+/** The count that `MAX_DOUBTS` limits: each doubt counts once per device, and at least once. */
 export const countOf = (doubts: readonly Doubt[]): number =>
   doubts.reduce((sum, { devices }) => sum + Math.max(1, devices.length), 0);
 

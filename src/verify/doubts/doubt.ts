@@ -1,6 +1,6 @@
 /**
- * A doubt: something that became known later and that evidence from a certain period can no longer be relied on for. `doubtsAbout` is
- * the only place that decides whether a certificate or a moment is in doubt (docs/reference/formats.md, "Doubts").
+ * A doubt is a later discovery that makes the evidence of a certain period unreliable. `doubtsAbout` is the only place that decides whether
+ * a certificate or a moment is in doubt (docs/formats.md, "Doubts").
  */
 
 import { equalBytes } from '../../base/bytes.js';
@@ -24,7 +24,7 @@ export type DoubtCause = (typeof doubtCauses)[number];
 
 /** Both ends belong to the period. */
 export interface DoubtPeriod {
-  /** Null: nobody knows since when, so the period has no beginning. */
+  /** Null if the start is unknown; the period then has no lower bound. */
   readonly since: TaiNs | null;
   readonly until: TaiNs;
 }
@@ -51,7 +51,7 @@ export interface Doubt extends DoubtPeriod {
   readonly key: Uint8Array | null;
   /** Cluster time of the report. */
   readonly reported: TaiNs;
-  /** Null while it stands as it was reported. */
+  /** Null unless an order has corrected or withdrawn the doubt. */
   readonly amendment: Amendment | null;
 }
 
@@ -97,7 +97,7 @@ function applies(doubt: Doubt, { device, certificates, moment, tokenKey }: Doubt
     case 'unitKey': {
       // A unit's key takes no part in an audit, so the time of the token counts and not that of the audits around it.
       if (moment === undefined) return hasCertificate;
-      // The report stops nobody from signing tokens with the key. For those the period never ends.
+      // Reporting the key does not stop a thief from signing tokens with it, so for those tokens the period never ends.
       const isStolen = tokenKey !== undefined && doubt.key !== null && equalBytes(tokenKey, doubt.key);
       return isStolen ? hasBegun(doubt, moment) : overlaps(doubt, moment);
     }

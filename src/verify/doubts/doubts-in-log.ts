@@ -39,18 +39,18 @@ export const doubtRecordTypes = [
 const isRead = new Set<unknown>(doubtRecordTypes);
 
 export class DoubtsInLog {
-  /** Give it the bodies that `unreadUnits` names, or doubts about units are found only as far as the state has them. */
+  /** Pass it the bodies that `unreadUnits` lists. Otherwise only those doubts about units are found that the state has. */
   readonly keys: KeyHistory;
   #keepsDoubts = false;
   #recorded = NO_DOUBTS;
-  /** From records before version 7, except for the reports of keys. */
+  /** Doubts from records before version 7, except for `keyCompromised` records. */
   #earlier = NO_DOUBTS;
   /** All `keyCompromised` records. What they cause depends on detached bodies, which may be given last. */
   readonly #reports: (readonly [leaf: number, record: CborMap])[] = [];
   /** Ids of recoveries before version 7 after which cluster time has not moved yet. */
   #undated: readonly number[] = [];
 
-  /** @param first the members in the genesis; without them, an issuing key of theirs that is no longer in use is not recognised */
+  /** @param first the members in the genesis; without them, their retired issuing keys are not recognised */
   constructor(first: readonly Issuer[] = []) {
     this.keys = new KeyHistory(first);
   }
@@ -69,12 +69,12 @@ export class DoubtsInLog {
     else this.#earlier = doubtsAfter(this.#earlier, leaf, record);
   }
 
-  /** What the state holds; null before version 7. */
+  /** The doubts in the replicated state; null before version 7. */
   get recorded(): KnownDoubts | null {
     return this.#keepsDoubts ? this.#recorded : null;
   }
 
-  /** What the causes in the log give, before any order about doubts, as far as the state did not make them itself. */
+  /** The doubts that records cause but the state may not have derived itself, before any amendment by an order. */
   derived(): readonly Doubt[] {
     const ofKeys = this.#reports.flatMap(([leaf, record]) => {
       const spki = record.get('spki');
@@ -110,7 +110,7 @@ export class DoubtsInLog {
     if (this.#keepsDoubts && !isGenesis) this.#recorded = { doubts: [], unknownUntil: leaf };
   }
 
-  /** Before version 7 the record that refuses a device's key has no `since`. The report of the same key that follows it has. */
+  /** Before version 7 the record that refuses a device's key has no `since`, so it is taken from the following report of that key. */
   #dateDeviceKey(record: CborMap): void {
     const [spki, since] = [record.get('spki'), instantIn(record, 'since')];
     if (!(spki instanceof Uint8Array) || since === null) return;

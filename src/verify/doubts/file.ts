@@ -31,7 +31,7 @@ const LIMITS: CborLimits = { maxBytes: MAX_DOUBTS_FILE_BYTES, maxDepth: 6 };
 export interface DoubtsFile {
   /** Signed note. */
   readonly checkpoint: Uint8Array;
-  /** The changes of the members until then; absent if there were none. */
+  /** The membership changes up to the checkpoint; absent if there were none. */
   readonly members?: readonly MembershipStep[] | undefined;
   /** A `doubtRoot` record, proven under the checkpoint. */
   readonly record: ProvenLeaf;
@@ -98,7 +98,7 @@ export interface VerifiedDoubts {
   readonly ok: true;
   /** The file says nothing about any other device: compare this with the device of the evidence. */
   readonly device: string;
-  /** In the order of their ids, with the corrected and withdrawn ones. `doubtsAbout` selects those that apply. */
+  /** Sorted by id, including corrected and withdrawn doubts. `doubtsAbout` selects those that apply. */
   readonly doubts: readonly Doubt[];
   /** "As known on": the time of the record, or the earliest time-stamp of a cosigner if that is earlier. */
   readonly asOf: TaiNs;
@@ -165,7 +165,10 @@ export function verifyDoubts(
 const isUnder = ({ root, size }: DoubtRootRecord, { leaf, index, path }: ProvenLeaf): boolean =>
   verifyInclusion(index, size, leafHash(leaf), path, root);
 
-/** A false reference may once have moved cluster time years ahead, and the file would then seem to know the future. */
+/**
+ * The earliest of the record's time and the cosigners' time-stamps. A false reference may once have moved cluster time years ahead, and the
+ * file would then seem to know the future.
+ */
 function dateOf({ time }: DoubtRootRecord, { timestamped }: CheckpointLines): TaiNs {
   const stamps = timestamped.map(({ seconds }) =>
     taiFromPosixNs(BigInt(seconds) * NS_PER_S, builtinLeapTable),

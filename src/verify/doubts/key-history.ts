@@ -1,4 +1,4 @@
-/** Who used which key according to the log: the issuing keys of nodes, and the keys of devices' time-stamping units. */
+/** Tracks from the log who used which key: the issuing keys of nodes, and the keys of devices' time-stamping units. */
 
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
@@ -16,7 +16,7 @@ export interface Issuer {
   readonly issuingKey: Uint8Array;
 }
 
-/** What one holder had from a record on, until its next record replaced it. */
+/** A holder's use of a key or list of units, from one record until the holder's next record replaced it. */
 interface Use<T> {
   readonly holder: string;
   readonly what: T;
@@ -29,7 +29,7 @@ export const keyRecordTypes = ['units', 'issuerRenewed', 'membershipOrder'] as c
 
 export class KeyHistory {
   readonly #issuers: Use<Uint8Array>[];
-  /** With the hash by which the record names the list of units. */
+  /** Here `what` is the hash by which the record names the list of units. */
   readonly #units: Use<Uint8Array>[] = [];
   readonly #currentUnits = new Map<string, Use<Uint8Array>>();
   /** The keys in each list of units, by the hexadecimal hash of the list. */

@@ -14,12 +14,12 @@ import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';
 import { doubtBody, readDoubt, type Doubt } from './doubt.js';
 
-/** Of one cluster, withdrawn ones included. A doubt counts once for each of its devices, which bounds the lists at about 3 MB. */
+/** The limit per cluster, including withdrawn doubts. A doubt counts once per device, which bounds the lists at about 3 MB. */
 export const MAX_DOUBTS = 16_384;
 const SALT_BYTES = 16;
 const LIMITS: CborLimits = { maxBytes: 1 << 23, maxDepth: 6 };
 
-/** Everything from which the tree follows. It names all devices, so it is a detached body that only staff can read. */
+/** The input from which the tree is built. It names all devices, so it is a detached body that only staff can read. */
 export interface DoubtLists {
   /** 16 secret bytes, new for each tree. */
   readonly seed: Uint8Array;
@@ -80,7 +80,7 @@ export class DoubtTree {
     const own = new Map<string | null, Doubt[]>([null, ...devices].map((device) => [device, []]));
     for (const doubt of doubts) {
       if (doubt.devices.length === 0) own.get(null)?.push(doubt);
-      // A key may have served devices of several subscribers, and none of them learns of the others.
+      // A key may have served devices of several subscribers, who must not learn of each other.
       for (const device of doubt.devices) own.get(device)?.push({ ...doubt, devices: [device] });
     }
     this.#devices = devices;

@@ -6,7 +6,7 @@
 import { isMap, orNull } from '../../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
 
-/** `v` of every record: its meaning could change only with it. */
+/** The `v` of every record. The meaning of a record can change only together with this version. */
 export const RECORD_VERSION = 1;
 
 /** Values of a record's `type`. */
@@ -32,9 +32,9 @@ export interface RecordedJudgement {
   readonly delay: bigint;
 }
 
-/** How the device stood when it was measured: what all its records before this one say, in three values. */
+/** The device's history at the time of a measurement: a summary of all its earlier records in three values. */
 export interface RecordedStanding {
-  /** Number of its last audit that failed; 0 if none did. */
+  /** The number of the device's last failed audit; 0 if none failed. */
   readonly lastFailure: number;
   /** How often its permission to issue had been restricted or given back. */
   readonly restrictions: number;
@@ -67,7 +67,7 @@ export interface CertificateRecord extends AuditSubject {
   readonly der: Uint8Array;
 }
 
-/** Null when the leaf is not a measurement record. Total. */
+/** Null when the leaf is not a measurement record. Never throws. */
 export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | null {
   const map = recordOf(leaf, measurementType);
   const subject = map && subjectOf(map);
@@ -88,7 +88,7 @@ export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | nul
   };
 }
 
-/** Null where a measurement record does not say it. Total. */
+/** Null if the measurement record lacks these fields. Never throws. */
 export function readStanding(record: CborMap): RecordedStanding | null {
   const restrictions = record.get('restrictions');
   const lastFailure = record.get('lastFailure') ?? 0;
@@ -102,7 +102,7 @@ function bytesIn(map: CborMap, key: string, length: number): Uint8Array | null {
   return value instanceof Uint8Array && value.length === length ? value : null;
 }
 
-/** Null when the leaf is not the record of a certificate. Total. */
+/** Null when the leaf is not a certificate record. Never throws. */
 export function readCertificateRecord(leaf: Uint8Array): CertificateRecord | null {
   const map = recordOf(leaf, certificateType);
   const subject = map && subjectOf(map);
@@ -117,7 +117,7 @@ export interface StateDigestRecord {
   /** Log entry that made the record, and its cluster time. */
   readonly index: number;
   readonly time: bigint;
-  /** Its term in consensus, and also that of the entry before it: each term begins with an entry of another kind. */
+  /** The entry's Raft term. The previous entry has the same one, because each term begins with an entry of another kind. */
   readonly term: number;
   /** Leaves in the tree before that entry. */
   readonly size: number;
@@ -125,7 +125,7 @@ export interface StateDigestRecord {
   readonly state: Uint8Array;
 }
 
-/** Null when the leaf is not the record of a state digest. Total. */
+/** Null when the leaf is not a state digest record. Never throws. */
 export function readStateDigestRecord(leaf: Uint8Array): StateDigestRecord | null {
   const map = recordOf(leaf, stateDigestType);
   const index = map?.get('index');
@@ -138,7 +138,10 @@ export function readStateDigestRecord(leaf: Uint8Array): StateDigestRecord | nul
   return state instanceof Uint8Array && state.length === 32 ? { index, time, term, size, state } : null;
 }
 
-/** @param type if it must be of this one */
+/**
+ * Decodes a leaf; null if it is not a record of the known version.
+ * @param type if given, records of other types yield null too
+ */
 export function recordOf(leaf: Uint8Array, type?: string): CborMap | null {
   const value = orNull(() => decode(leaf));
   if (value === null || !isMap(value) || value.get('v') !== RECORD_VERSION) return null;

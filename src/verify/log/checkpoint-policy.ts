@@ -1,6 +1,6 @@
 /**
- * The trust policy for checkpoints: of which log, signed by which nodes, and by how many. The verifier provides it;
- * nothing in a note or a receipt can widen it.
+ * The trust policy for checkpoints: which log, which signers, and how many of them. The verifier provides it; nothing in a note or a
+ * receipt can widen it.
  */
 
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
@@ -24,7 +24,7 @@ export interface CheckpointPolicyFacts {
   /** First line of every checkpoint of the log; see `logOrigin`. */
   readonly origin: string;
   readonly nodes: readonly CheckpointNode[];
-  /** Plain lines needed, 1 … number of nodes. */
+  /** The number of plain signature lines needed, 1 … number of nodes. */
   readonly quorum: number;
   /** Number of sites that these must come from, at least 1. */
   readonly distinctSites: number;
@@ -59,7 +59,7 @@ export interface CheckpointPolicy {
   readonly nodes: readonly PolicyNode[];
   readonly quorum: number;
   readonly distinctSites: number;
-  /** As checkpoints name it; null for the first membership, which they do not name. */
+  /** The label that checkpoints carry; null for the first membership, which has none. */
   readonly membership: MembershipLabel | null;
   /**
    * Policy of the previous membership, while no checkpoint attests the change to this one. A checkpoint is then

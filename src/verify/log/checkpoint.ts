@@ -169,8 +169,8 @@ export function verifyCheckpoint(
 }
 
 /**
- * What these lines lack to make the checkpoint *published*; empty if nothing. While a change of the members is not
- * attested, the lines must suffice under the previous membership as well.
+ * Why these signature lines do not suffice to *publish* the checkpoint; empty if they do. While a membership change is not attested, they
+ * must suffice under the previous membership as well.
  */
 export function publicationFaults(
   policy: CheckpointPolicy,

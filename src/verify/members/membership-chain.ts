@@ -48,8 +48,8 @@ import {
 export interface MembershipStep {
   readonly order: SignedOrder;
   /**
-   * The checkpoint that attests it. May be null in the last step, if the checkpoint to be verified does that, and
-   * before a recovery.
+   * The checkpoint that attests the change. It may be null before a recovery, and in the last step if the checkpoint being verified attests
+   * it.
    */
   readonly note: Uint8Array | null;
   /**
@@ -57,13 +57,13 @@ export interface MembershipStep {
    * are none.
    */
   readonly people?: readonly SignedOrder[];
-  /** Only of a recovery, whose order is a `recoverCluster`: the members' signatures. */
+  /** The members' signatures; present only for a recovery, whose order is a `recoverCluster`. */
   readonly allowed?: readonly MemberSignature[];
 }
 
 /** A recovery, where one incarnation of the cluster ends and the next one begins. Show it to whoever reads the result. */
 export interface RecoveredBoundary {
-  /** Of the membership that resulted. */
+  /** The version of the resulting membership. */
   readonly version: number;
   /** The member that continued alone, and the last entry of its consensus log before the recovery. */
   readonly node: string;
@@ -91,7 +91,7 @@ export type FollowedMembership =
       readonly membership: Membership;
       /** The policy for checkpoints that are signed under it. */
       readonly policy: CheckpointPolicy;
-      /** Oldest first. */
+      /** Splits a grid into slices of one call each, oldest first. */
       readonly recoveries: readonly RecoveredBoundary[];
     }
   | {
@@ -193,7 +193,7 @@ export function recoveredMembership(
   };
 }
 
-/** The same without checking signatures, for a recovery that was checked when it was applied. */
+/** Like `recoveredMembership` without checking signatures, for a recovery that was checked when it was applied. */
 export function recoveryOf(
   { statement }: SignedOrder,
   before: Membership,
@@ -271,7 +271,7 @@ export function orderedMembership(
   return unsigned === null ? membershipAfter(order, before) : { ok: false, detail: unsigned };
 }
 
-/** The same without checking the signature, for an order that was checked when it was applied. */
+/** Like `orderedMembership` without checking the signature, for an order that was checked when it was applied. */
 export function membershipAfter({ statement }: SignedOrder, before: Membership): Ordered {
   try {
     const { cluster, order } = decodeOrder<MembershipOrder>(statement, Object.values(membershipOrders));
@@ -284,9 +284,9 @@ export function membershipAfter({ statement }: SignedOrder, before: Membership):
   }
 }
 
-// ---- bytes ---------------------------------------------------------------------------------------------------------
+// ---- encoding ---------------------------------------------------------------------------------------------
 
-/** Most appointments in one step. */
+/** Maximum number of appointments in one step. */
 export const MAX_STEP_PEOPLE = 64;
 
 const CHAIN_VERSION = 1;

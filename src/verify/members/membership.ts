@@ -35,24 +35,24 @@ export interface Member extends Omit<GenesisMember, 'kind'> {
 export type FormerMember = Pick<Member, 'id' | 'site' | 'issuingKey' | 'issuingCertificate' | 'logKey'>;
 
 export interface Membership {
-  /** 0 for the members of the genesis; grows by one with every change that comes into force. */
+  /** 0 for the members of the genesis; grows by one with every change that takes effect. */
   readonly version: number;
   readonly clusterId: string;
   readonly members: readonly Member[];
   readonly former: readonly FormerMember[];
-  /** How many plain lines a published checkpoint needs, and from how many sites. */
+  /** How many plain signature lines a published checkpoint needs, and from how many sites. */
   readonly quorum: number;
   readonly distinctSites: number;
-  /** How many lines beyond a majority the genesis requires; kept when the number of voters changes. */
+  /** How many signatures beyond a majority the genesis requires; kept when the number of voters changes. */
   readonly beyondMajority: number;
   /** `distinctSites` of the genesis. After a recovery has lowered that number, it rises to this again as sites are added. */
   readonly sitesWanted: number;
 }
 
 export const MAX_MEMBERS = 16;
-/** As many as consensus takes (src/raft/membership.ts). */
+/** The limit of the consensus module (src/raft/membership.ts). */
 export const MAX_VOTERS = 7;
-/** Receipts carry every change; this many fit. */
+/** Receipts carry every membership change, and have space for this many. */
 export const MAX_MEMBERSHIP_VERSION = 255;
 
 export function membershipOfGenesis({ clusterId, members, trust }: Genesis): Membership {
@@ -106,7 +106,7 @@ export function policyOfMembership(
 
 const sitesOf = (members: readonly Member[]): number => new Set(members.map(({ site }) => site)).size;
 
-/** Whether lines of these voters alone can publish a checkpoint: there must be enough of them, from enough sites. */
+/** Whether the signatures of these voters alone can publish a checkpoint: enough of them, from enough sites. */
 export const canPublish = (membership: Membership, signers: readonly Member[]): boolean =>
   signers.length >= membership.quorum && sitesOf(signers) >= membership.distinctSites;
 

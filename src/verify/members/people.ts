@@ -18,12 +18,12 @@ import type { PersonOrder } from './person-orders.js';
 export interface Person {
   readonly name: string;
   readonly role: Role;
-  /** In the role `subscriber`, and only there: opaque id of the subscriber whose data this person reads. */
+  /** Only for the role `subscriber`: the opaque id of the subscriber whose data this person reads. */
   readonly subscriber?: string;
   /** DER SubjectPublicKeyInfo of the key with which this person signs and connects. */
   readonly spki: Uint8Array;
   readonly suspended: boolean;
-  /** Suspended by one signature where more are asked: the person still votes on orders about people. Absent: no. */
+  /** Set if one signature suspended the person where more are required. The person still votes on orders about people. */
   readonly unconfirmed?: true;
   /** SHA-256 of every key that was replaced, oldest first. */
   readonly formerKeys: readonly Uint8Array[];
@@ -31,11 +31,11 @@ export interface Person {
 
 export type People = readonly Person[];
 
-/** In the whole life of a cluster, because names are not reused. */
+/** The limit over the whole life of a cluster, because names are not reused. */
 export const MAX_PEOPLE = 256;
-/** Likewise. They are counted apart, so that they never take the place of the next administrator. */
+/** The same for subscribers' users. They are counted separately, so that they cannot use up the places for administrators. */
 export const MAX_SUBSCRIBER_PEOPLE = 4_096;
-/** Keys that one person may have had. */
+/** Maximum number of replaced keys per person. */
 export const MAX_FORMER_KEYS = 64;
 
 export const peopleOfGenesis = ({ administrators }: Pick<Genesis, 'administrators'>): People =>
@@ -44,7 +44,7 @@ export const peopleOfGenesis = ({ administrators }: Pick<Genesis, 'administrator
 export const personNamed = (people: People, name: string): Person | undefined =>
   people.find((person) => person.name === name);
 
-/** Whose key it is, or was. */
+/** Finds the person who has or once had this key. */
 export function personWith(people: People, spki: Uint8Array): Person | undefined {
   const digest = sha256(spki);
   return people.find(
@@ -136,13 +136,13 @@ function suspended(people: People, person: Person): PeopleChange {
   return replaced(people, withStanding(person, true));
 }
 
-/** Confirmed, if it is suspended. */
+/** Sets `suspended` and clears `unconfirmed`. */
 const withStanding = ({ unconfirmed: _lifted, ...person }: Person, isSuspended: boolean): Person => ({
   ...person,
   suspended: isSuspended,
 });
 
-/** The people after a suspension that others have yet to confirm. */
+/** Marks a person's suspension as not yet confirmed by others. */
 export const unconfirmed = (people: People, name: string): People =>
   people.map((person) => (person.name === name ? { ...person, unconfirmed: true } : person));
 

@@ -1,8 +1,8 @@
-/** Orders about people: who may give orders, in which role, with which key. Why they are declared here: ./membership-orders.ts. */
+/** Orders about people: who may give orders, in which role, with which key. ./membership-orders.ts explains why they are declared here. */
 
 import { oneOf, orderFormat, reason, spki, text, type OrderOf } from '../order-fields.js';
 
-/** Those who run or audit the TAA. Nodes, clients and the people of subscribers are registered in other ways. */
+/** The roles of those who run or audit the TAA. Nodes, clients and subscribers' users are registered in other ways. */
 export const personRoles = ['admin', 'operator', 'security-officer', 'auditor'] as const;
 export type PersonRole = (typeof personRoles)[number];
 

@@ -20,7 +20,7 @@ import { decodeOrder, encodeOrder, readSignedOrder, type OrderHead, type SignedO
 const recoverCluster = orderFormat('recoverCluster', {
   /** The member that continues. */
   node: text({ min: 1, max: 64 }),
-  /** Identifies its data directory. */
+  /** Identifies that member's data directory. */
   incarnation: bytes({ length: 16 }),
   /** Where its consensus log ends: the record of the recovery is the entry after this one. */
   lastIndex: uint(),

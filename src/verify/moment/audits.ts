@@ -1,13 +1,13 @@
-/** Which of the given audits answer for a moment, and whether one failed between them. */
+/** Selects the audits that answer for a moment, and finds a failed audit between them. */
 
 import type { TaiInterval } from '../../time/types.js';
 import type { Evidence, FailedAudit, Pass } from './evidence.js';
 
 export interface AuditsAround {
-  /** The last one that was passed before the moment, and the next one after it. */
+  /** The last passed audit before the moment, and the next one after it. */
   readonly before: Pass | null;
   readonly after: Pass | null;
-  /** The last one that was certified before the moment: it may be older, and only it gave permission then. */
+  /** The last audit certified before the moment. It may be older than `before`, and it alone gave permission at that time. */
   readonly inForce: Pass | null;
 }
 
@@ -23,8 +23,8 @@ export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInte
 }
 
 /**
- * The first failed audit between two passes, or null. Each measurement names the last failure before it. So one whose record
- * was left out still shows, only without its time.
+ * The first failed audit between two passes, or null. Each measurement names the last failure before it, so a failure whose record was
+ * omitted is still found, only without its time.
  */
 export function failureBetween(
   { failures, sightings }: Evidence,

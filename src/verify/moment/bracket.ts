@@ -21,11 +21,11 @@ export const DOUBTED_BRACKET_VERSION = 2;
 export interface Bracket {
   /** Signed note. All receipts have the same one. */
   readonly checkpoint: Uint8Array;
-  /** The changes of the members until then; absent if there were none. */
+  /** The membership changes up to the checkpoint; absent if there were none. */
   readonly members?: readonly MembershipStep[] | undefined;
-  /** Receipt bundles of the audits around the moment, in their order. */
+  /** Receipt bundles of the audits around the moment, oldest first. */
   readonly receipts: readonly Uint8Array[];
-  /** Further records of the device: a failed audit, a stop, a later measurement. In their order. */
+  /** Further records of the device, oldest first: a failed audit, a stop, a later measurement. */
   readonly records: readonly ProvenLeaf[];
   readonly units: SaltedUnits | null;
   /** The doubts file of the device. It is present only if a doubt applied to the moment when the bracket was made. */
@@ -33,11 +33,11 @@ export interface Bracket {
 }
 
 const LIMITS: CborLimits = { maxBytes: (1 << 22) + MAX_DOUBTS_FILE_BYTES, maxDepth: 6 };
-/** As a receipt is limited itself. */
+/** The same limit as for a receipt on its own. */
 const MAX_RECEIPT_BYTES = 1 << 20;
 /** The last audit certified before the moment, the last one measured before it, and the next one. */
 const MAX_BRACKET_RECEIPTS = 3;
-/** Every stop has its release, and most devices are never stopped. */
+/** Ample: a stop and its release take two records, and most devices are never stopped. */
 export const MAX_BRACKET_RECORDS = 64;
 const MAX_UNITS_BYTES = 1 << 19;
 

@@ -1,4 +1,4 @@
-/** Was the clock vouched for at a moment? */
+/** Decides whether the TSA's clock was vouched for at a moment. */
 
 import type { TaiInterval } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
@@ -6,7 +6,7 @@ import { failureBetween, type AuditsAround } from './audits.js';
 import type { Evidence, FailedAudit, Pass } from './evidence.js';
 
 export type ClockAnswer =
-  /** `sameSession` is false where the TSA's program began anew in between: it may have read another clock. */
+  /** `sameSession` is false if the TSA's program restarted in between, since it may then have read another clock. */
   | { readonly vouched: true; readonly by: 'bracket'; readonly sameSession: boolean }
   | { readonly vouched: true; readonly by: 'lease' }
   | {
@@ -41,14 +41,14 @@ export function judgeClock(
   });
   const failure = failureBetween(evidence, before, after);
   if (before === null) {
-    // Only a record tells that it failed before the moment, and not between it and the next pass.
+    // Only the failure's own record can show that it came before the moment rather than after it.
     const isBefore = failure?.time != null && failure.time <= latest;
     return { answer: no(isBefore ? 'AUDIT_FAILED' : 'NO_AUDIT_BEFORE'), failure: isBefore ? failure : null };
   }
   const isValid = latest < before.bundle.statement.validity.to.tai;
   const isLeased = isValid && latest <= before.leaseEnd;
   if (failure !== null) {
-    // What failed after the lease says nothing against the time within it.
+    // A failure after the end of the lease does not affect moments within the lease.
     const isLater = failure.time !== null && failure.time > before.leaseEnd;
     const answer: ClockAnswer = isLeased && isLater ? { vouched: true, by: 'lease' } : no('AUDIT_FAILED');
     return { answer, failure };

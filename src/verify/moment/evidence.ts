@@ -1,6 +1,6 @@
 /**
- * Reads and verifies what is given about a moment: the audits that a device passed, and what further records say of failures
- * and restrictions. All of it must be of one device and of one log, because numbers can repeat after a recovery.
+ * Reads and verifies the evidence about a moment: the audits that a device passed, and further records of failures and restrictions. All of
+ * it must come from one device and one log history, because numbers can repeat after a recovery.
  */
 
 import {
@@ -34,12 +34,12 @@ import type { SaltedUnits } from './units.js';
 export interface Pass {
   readonly bundle: VerifiedBundle;
   readonly sequence: number;
-  /** Leaf of its measurement: what is recorded behind it came later. */
+  /** Leaf index of its measurement; records with a higher index came later. */
   readonly leaf: number;
   /** How many recoveries of the cluster lie before its measurement. */
   readonly recoveries: number;
   readonly measured: TaiInterval;
-  /** When its certificate was recorded. Nobody may issue by an audit before that. */
+  /** When its certificate was recorded. The audit permits no issuing before that. */
   readonly issued: bigint;
   readonly leaseEnd: bigint;
   readonly session: Uint8Array | null;
@@ -55,7 +55,7 @@ export interface FailedAudit {
   readonly time: bigint | null;
 }
 
-/** What any measurement of the device says of its past, whatever its own verdict. */
+/** The device history that a measurement records, whatever its verdict, with the time of that record. */
 interface Sighting extends RecordedStanding {
   readonly time: bigint;
 }
@@ -67,7 +67,7 @@ export interface Evidence {
   readonly signedAt: TaiNs;
   /** The recoveries of the cluster before its checkpoints, oldest first. */
   readonly recoveries: readonly RecoveredBoundary[];
-  /** In the order of their numbers. */
+  /** Sorted by audit number. */
   readonly passes: readonly Pass[];
   readonly failures: readonly FailedAudit[];
   readonly restrictions: readonly Restriction[];
@@ -175,7 +175,7 @@ export const signedAtOf = ({ timestamped }: CheckpointLines): TaiNs =>
 const isUnderOneCheckpoint = ({ checkpoint, receipts }: Bracket): boolean =>
   receipts.every((receipt) => {
     const read = orNull(() => decodeReceipt(receipt));
-    // One that cannot be read is refused as such.
+    // An unreadable receipt is refused later, with its own error.
     return read === null || equalBytes(read.checkpoint, checkpoint);
   });
 
@@ -199,7 +199,7 @@ function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): Pass {
   };
 }
 
-/** A record names the entry of the consensus log that made it, and a recovery the last entry that survived. */
+/** Counts the recoveries before a record. A record names the Raft entry that made it, and a recovery names the last entry that survived. */
 function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBoundary[]): number {
   const entry = integerOf(recordOf(leaf)?.get('index')) ?? 0n;
   return recoveries.filter(({ lastIndex }) => BigInt(lastIndex) < entry).length;
@@ -236,8 +236,8 @@ function provenBy(
 }
 
 /**
- * Only a recovery can make a log in which numbers repeat. A checkpoint accounts for all before it; two of them belong together if
- * the very same recoveries lie before both.
+ * Whether two checkpoints belong to one log history. Only a recovery can fork the log, so they do if exactly the same recoveries precede
+ * both.
  */
 export const isOfOneLog = (a: Proof, b: Proof): boolean =>
   equalBytes(a.checkpoint, b.checkpoint) ||

@@ -61,7 +61,7 @@ export type { FailedAudit } from './evidence.js';
 export type { IssuingAnswer } from './issuing.js';
 export type { SignerAnswer } from './signer.js';
 
-/** The moment in question. */
+/** The moment that the caller asks about. */
 export type Asked =
   /** In TAI. */
   | { readonly at: TaiInterval }
@@ -89,7 +89,7 @@ export interface MomentParts {
 }
 
 export interface JudgedMoment extends Judged, MomentParts {
-  /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then not shown. */
+  /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then `notShown`. */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
@@ -193,7 +193,7 @@ const doubtsFilesIn = (file: Uint8Array): readonly Uint8Array[] =>
   isDoubtsFile(file) ? [file] : [orNull(() => decodeBracket(file))?.doubts ?? []].flat();
 
 function missingIn({ after, failure, issuing }: MomentParts): readonly Missing[] {
-  // A failed audit is a next audit, too: a device need not ever pass again.
+  // A failed audit also counts as the next audit, because a device may never pass again.
   const hasNext = after !== null || failure?.time != null;
   const isSettled = issuing.permitted && issuing.settled;
   return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];

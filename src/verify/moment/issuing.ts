@@ -1,6 +1,7 @@
 /**
- * Was the TSA allowed to issue at a moment? Permission begins when an audit is certified and ends with its lease, or early: with a
- * failed audit, a stop or a refused key. It is provisional until no stop can come to light any more that was in effect then.
+ * Decides whether the TSA was allowed to issue at a moment. Permission begins when an audit is certified, and ends with its lease or
+ * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
+ * recorded.
  */
 
 import type { TaiInterval } from '../../time/types.js';
@@ -9,7 +10,7 @@ import type { Evidence, FailedAudit, Pass } from './evidence.js';
 import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
 
 export type IssuingAnswer =
-  /** `settled`: no stop can come to light any more that was in effect then. */
+  /** `settled`: it is too late for a stop that was in effect then to be recorded. */
   | { readonly permitted: true; readonly settled: boolean }
   | {
       readonly permitted: false;
@@ -51,21 +52,21 @@ export function judgeIssuing(
   return { answer: { permitted: true, settled }, failure };
 }
 
-/** What was recorded after the audit, but had been in effect before `latest`. */
+/** The restriction that was recorded after the audit and had taken effect by `latest`, if any. */
 function restrictionAt({ restrictions }: Evidence, audit: Pass, latest: bigint): Restriction | undefined {
-  // Whoever replaces a key suspends the old one, and goes on with the other.
+  // A refused key matters only if it signed this audit: replacing a key suspends the old one while the device continues.
   const concerns = ({ spki }: Restriction): boolean => spki === null || audit.isSignedWith(spki);
-  // Another record of a stop that was over when the audit was passed.
+  // Ignore a further record of a stop that had already ended when the audit was passed.
   const isOver = ({ extends: first }: Restriction): boolean => first !== null && first < audit.leaf;
   const inEffect = restrictions
     .filter((one) => one.leaf > audit.leaf && one.from <= latest && !isOver(one) && concerns(one))
     .sort((a, b) => Number(a.from - b.from));
-  // A stop that was lifted still ends the permission, but it is the release that a reader has to know of.
+  // A released stop still ends the permission, but the reader needs to be told of the release.
   const lifted = inEffect.findLastIndex(({ kind }) => kind === 'released');
   return inEffect[lifted + 1] ?? inEffect[lifted];
 }
 
-/** Each next audit extends the permission if it was certified before that had ended. */
+/** The end of the permission. Each later audit extends it if it was certified before the permission ended. */
 function leaseEnd({ passes }: Evidence, inForce: Pass, after: Pass | null): bigint {
   let end = inForce.leaseEnd;
   for (const pass of passes)
@@ -74,7 +75,10 @@ function leaseEnd({ passes }: Evidence, inForce: Pass, after: Pass | null): bigi
   return end;
 }
 
-/** Whether each restriction from the audit up to this count is given: one that is recorded late may have been in effect early. */
+/**
+ * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
+ * early.
+ */
 function isToldUntil(count: number, { restrictions }: Evidence, { standing }: Pass): boolean {
   if (standing === null) return false;
   const isCounted = (number: number | null): boolean =>

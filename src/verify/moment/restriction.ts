@@ -6,15 +6,15 @@ import { isMap } from '../../base/cbor-reader.js';
 import type { CborMap } from '../../base/cbor.js';
 
 /**
- * A stop that a node carried out while it could not be recorded is on record at most a day after its order expired, and the
- * order lives for at most a day.
+ * A stop that a node carried out without being able to record it is recorded at most a day after its order expired, and an order is valid
+ * for at most a day.
  */
 export const STOPS_SETTLE_AFTER = 2n * 86_400n * NS_PER_S;
 
 export interface Restriction {
   readonly device: string;
   readonly kind: 'stopped' | 'released' | 'keySuspended' | 'keyCompromised';
-  /** Which one of the device it is, from 1; null in records from before state machine version 6. */
+  /** Its sequence number among the device's restrictions, from 1; null in records from before state machine version 6. */
   readonly number: number | null;
   /** When it took effect at the earliest, TAI ns: a node that cannot record a stop carries it out at once. */
   readonly from: bigint;
@@ -22,7 +22,7 @@ export interface Restriction {
   readonly spki: Uint8Array | null;
   readonly reason: string;
   readonly leaf: number;
-  /** Leaf of an earlier record of the same stop, which this one dates back; null for a stop of its own. */
+  /** Leaf of an earlier record of the same stop, which this one backdates; null for a new stop. */
   readonly extends: number | null;
 }
 
@@ -33,7 +33,7 @@ const kinds: Readonly<Record<string, Restriction['kind']>> = {
   'credential compromised': 'keyCompromised',
 };
 
-/** Null for any other record. Total. */
+/** Null for any other record. Never throws. */
 export function readRestriction(leaf: Uint8Array, index: number): Restriction | null {
   const map = recordOf(leaf);
   const kind = map === null ? undefined : kindOf(map);
@@ -51,7 +51,7 @@ export function readRestriction(leaf: Uint8Array, index: number): Restriction | 
     device,
     kind,
     number: typeof number === 'number' ? number : null,
-    // A node that never knew the time can have carried it out whenever the order was good.
+    // A node that never knew the time may have carried out the stop at any time while the order was valid.
     from: earlier === null ? time : earlier > 0n ? earlier : time - STOPS_SETTLE_AFTER,
     spki: spki instanceof Uint8Array ? spki : null,
     reason: typeof reason === 'string' ? reason : '',

@@ -1,4 +1,4 @@
-/** Did a registered time-stamping unit of the audited device sign a time-stamp token? */
+/** Decides whether a registered time-stamping unit of the audited device signed a time-stamp token. */
 
 import {
   checkSignature,
@@ -19,7 +19,7 @@ export type SignerAnswer =
         | 'NO_AUDIT_BEFORE'
         /** The device had no time-stamping units. */
         | 'NO_UNITS'
-        /** Their certificates are not in what was given: only a bracket has them. */
+        /** The evidence lacks the units' certificates, which only a bracket holds. */
         | 'UNITS_NOT_GIVEN'
         /** None of them signed the token. */
         | 'ANOTHER_SIGNER'
@@ -50,7 +50,7 @@ export function judgeSigner(
   const hash = before?.standing?.units ?? null;
   const listed = hash === null ? [] : given.flatMap((one) => unitsOf(hash, one) ?? []);
   const units = listed.flatMap((der) => readUnitCertificate(der) ?? []);
-  // These come first, because no further evidence would change them.
+  // Check the signature first, because no further evidence could change these answers.
   const signature = checkSignature(token, units);
   if (signature === 'wrong') return no('SIGNATURE_WRONG');
   if (typeof signature === 'object')
@@ -60,7 +60,7 @@ export function judgeSigner(
   if (listed.length === 0) return no('UNITS_NOT_GIVEN');
   const unit = units.find((one) => isTokenOf(token, one));
   if (unit === undefined) return no('ANOTHER_SIGNER');
-  // By genTime itself, as other verifiers do. Its accuracy says when the token was made, not how long a certificate lasts.
+  // Validity is checked at genTime itself, as other verifiers do. The token's accuracy does not affect a certificate's validity.
   const { seconds } = token;
   return unit.notBefore <= seconds && seconds <= unit.notAfter
     ? { registered: true, unit }

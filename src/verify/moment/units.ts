@@ -8,7 +8,7 @@ import { encode } from '../../base/cbor.js';
 import { asBytes, decodeMap, parse } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 
-/** Of one device at a time: those in use, those about to be, and a few that have ended. */
+/** Maximum units of one device at a time: those in use, those about to be, and a few that have expired. */
 export const MAX_UNITS = 32;
 const MAX_CERTIFICATE_BYTES = 8_192;
 const LIMITS = { maxBytes: 1 << 19, maxDepth: 2 };
@@ -24,7 +24,7 @@ export interface SaltedUnits {
 
 export const encodeUnits = (certificates: Units): Uint8Array => encode({ v: 1, certificates });
 
-/** Null for anything else. Whether the certificates can be read is not looked at: one that cannot has signed nothing. */
+/** Null if the body is not a list of units. The certificates are not parsed here; an unreadable one matches no token. */
 export function decodeUnits(body: Uint8Array): Units | null {
   const read = parse(() =>
     decodeMap(
@@ -44,6 +44,6 @@ export function decodeUnits(body: Uint8Array): Units | null {
   return read.ok && read.value.v === 1 && read.value.certificates.length > 0 ? read.value.certificates : null;
 }
 
-/** The certificates behind the hash in a record; null if these are not they. */
+/** Decodes the certificates if they match the hash from a record; otherwise null. */
 export const unitsOf = (hash: Uint8Array, { salt, body }: SaltedUnits): Units | null =>
   equalBytes(sha256(concat([salt, body])), hash) ? decodeUnits(body) : null;

@@ -1,4 +1,4 @@
-/** Which algorithms of foreign time-stamp tokens are judged, and what the others are called. */
+/** The algorithms whose signatures are judged in foreign time-stamp tokens, and display names for the others. */
 
 import { intoBer } from '../../base/ber.js';
 import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
@@ -7,7 +7,7 @@ import { oids } from '../../base/oids.js';
 
 /** How a signature is verified. */
 export interface SignatureScheme {
-  /** Mostly one. If digest algorithm and signature algorithm name different hashes, verifiers disagree on which counts. */
+  /** Usually one hash. There are two if digest and signature algorithm name different ones, because verifiers disagree on which counts. */
   readonly hashes: readonly TokenHash[];
   /** Set for RSASSA-PSS. */
   readonly pssSaltBytes?: number;
@@ -119,7 +119,7 @@ function bitLength(unsigned: Uint8Array): number {
   return top === -1 ? 0 : (unsigned.length - top) * 8 + 24 - Math.clz32(unsigned[top] ?? 0);
 }
 
-/** False also for a key that is not judged. */
+/** Verifies a signature. Also returns false if the key's algorithm is not judged. */
 export function isSignedWith(
   { hashes, pssSaltBytes }: SignatureScheme,
   spki: Uint8Array,

@@ -1,4 +1,4 @@
-/** Finds the time-stamp token in a file as people have it, or says what the file is instead. */
+/** Extracts the time-stamp token from a file in any common encoding, or reports what the file is instead. */
 
 import { fromBase64 } from '../../base/base64.js';
 import { berElementAt, berReader, intoBer } from '../../base/ber.js';
@@ -74,7 +74,7 @@ const isPadding = (byte: number): boolean => [0, 0x09, 0x0a, 0x0d, 0x20].include
 function readOutermost(bytes: Uint8Array): TokenEnvelope | TokenFault {
   const { content, end } = berElementAt(bytes, 0);
   const found = readMessage(berReader(content));
-  // What follows may be a second token, and an answer for the first would be taken for both.
+  // Trailing data may be a second token, and the answer for the first would seem to cover both.
   if ('fault' in found || bytes.subarray(end).every(isPadding)) return found;
   throw new DerError('other data follow the token');
 }

@@ -3,7 +3,7 @@
 import { safeText } from '../../base/safe-text.js';
 
 export interface TokenFault {
-  /** `altered` only if a digest is wrong; a file that cannot be read shows nothing, for or against anybody. */
+  /** `altered` only if a digest is wrong. An unreadable file is no evidence either way. */
   readonly fault: 'altered' | 'notAToken';
   readonly en: string;
   readonly ja: string;

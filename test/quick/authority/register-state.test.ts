@@ -29,9 +29,9 @@ test('every field of an entry comes back from its row', (t) => {
   t.deepEqual([...unpackEntries(packEntries([full, bare]), 9).values()], [full, bare]);
 });
 
-test('rows out of turn are refused', (t) => {
-  t.throws(() => unpackEntries(packEntries([bare, full]), 9), { message: /entry 7 .* out of turn/ });
-  t.throws(() => unpackEntries(packEntries([full, bare]), 8), { message: /entry 9 .* out of turn/ });
+test('rows out of sequence are refused', (t) => {
+  t.throws(() => unpackEntries(packEntries([bare, full]), 9), { message: /entry 7 .* out of sequence/ });
+  t.throws(() => unpackEntries(packEntries([full, bare]), 8), { message: /entry 9 .* out of sequence/ });
 });
 
 test('changed rows are refused, or are what their entries pack to', (t) => {

@@ -25,7 +25,7 @@ function shownTo(person: string, order = waiting) {
   const visit = {
     language: 'en',
     session: { person },
-    ask: ({ name }: { name: string }, asked: object) => Promise.resolve(sent.push({ name, ...asked })),
+    request: ({ name }: { name: string }, asked: object) => Promise.resolve(sent.push({ name, ...asked })),
     order: ({ send }: { send: (reason: string) => Promise<unknown> }) => send('too wide'),
   } as unknown as Visit;
   const card = approvalsCard(visit, [order], () => undefined);

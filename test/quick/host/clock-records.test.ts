@@ -25,7 +25,7 @@ function told(events: readonly ClockEvent[]) {
   const silent = (): (() => void) => () => undefined;
   new ClockRecords(
     {
-      testimony: { clockAnomaly: (code: string) => records.push(code) },
+      nodeCommands: { clockAnomaly: (code: string) => records.push(code) },
       fail: (error: Error) => fatal.push(error),
     } as unknown as NodeCore,
     { on: silent, onPeerRound: silent } as unknown as ClockService,

@@ -26,7 +26,7 @@ chronyTest(
     const told: string[] = [];
     const watch = (): HostClockWatch => {
       const started = new HostClockWatch(
-        { testimony: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
+        { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
         {} as unknown as ClockService,
         { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
         { notify: ({ severity, code }) => told.push(`${severity} ${code}`) },

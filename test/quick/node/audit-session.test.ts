@@ -22,7 +22,7 @@ const device: Device = {
 
 /** Parts of a node that stand in for those that a session has anyway. */
 type Replaced = {
-  readonly [part in 'env' | 'authority' | 'testimony' | 'outcomes' | 'arrivals']?: Partial<SessionNode[part]>;
+  readonly [part in 'env' | 'authority' | 'nodeCommands' | 'outcomes' | 'arrivals']?: Partial<SessionNode[part]>;
 };
 
 /** A live session whose clock is what `clock` says; everything that it sends. */
@@ -73,12 +73,12 @@ function liveSession(
       policyFor: () => ({ maxDelay: 100_000_000n }) as never,
       ...replaced.authority,
     },
-    testimony: {
+    nodeCommands: {
       sessionOpen: (_device, _session, _software, _address, done) =>
         done({ status: 'accepted', leaf: 1, raftIndex: 1 }),
       measure: unused,
       stopAcknowledged: unused,
-      ...replaced.testimony,
+      ...replaced.nodeCommands,
     },
     issuance: { foresee: () => null },
     outcomes: { tell: unused, ...replaced.outcomes },
@@ -197,7 +197,7 @@ test('a stop is acknowledged through consensus once, however often the device sa
     {
       authority: { device: () => stopped },
       env: { verifier: { verify: () => true } },
-      testimony: {
+      nodeCommands: {
         stopAcknowledged: (...args) =>
           void proposed.push(() => args[4]({ status: 'accepted', leaf: 8, raftIndex: 9 })),
       },
@@ -359,7 +359,7 @@ for (const [verdict, isIn] of [
         },
         env: { verifier: { verify: () => true } },
         authority: { auditOfRequest: () => (isMeasured ? audit : undefined) },
-        testimony: {
+        nodeCommands: {
           measure: (_facts, done) => {
             isMeasured = true;
             done({ status: 'accepted', leaf: 5, raftIndex: 6 });

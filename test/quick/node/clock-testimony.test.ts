@@ -14,7 +14,7 @@ test('anomalies that version 6 brought are on record from version 6 on; those be
   const spool = { record: (statement: Statement) => records.push(statement) } as unknown as Spool;
   const random = (length: number): Uint8Array => new Uint8Array(length);
   const submit: Proposals['submit'] = () => undefined;
-  const ways = { proposals: { submit }, sealed: { submit, submitWithOthers: () => undefined } };
+  const ways = { proposals: { submit }, signedProposals: { submit, submitBatched: () => undefined } };
   const measured = new OwnMeasurements(() => monoNs(0n));
   const testimony = new Testimony('n1', random(16), random, ways, spool, () => version, measured);
   const recorded = (): readonly string[] => {

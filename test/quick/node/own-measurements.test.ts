@@ -31,7 +31,7 @@ test('what a client had refused again and again was remembered for a day', (t) =
   const submitWithOthers: SealedProposals['submitWithOthers'] = (group) => {
     for (const { done } of group) done(result);
   };
-  const ways = { proposals: { submit }, sealed: { submit, submitWithOthers } };
+  const ways = { proposals: { submit }, signedProposals: { submit, submitBatched: submitWithOthers } };
   const random = (length: number): Uint8Array => new Uint8Array(length);
   const testimony = new Testimony('n1', random(16), random, ways, {} as unknown as Spool, () => 5, measured);
   const facts = factsOf('d-1', 'tsa1', 1, 0n);

@@ -1,6 +1,6 @@
 /**
- * `taactl approval …`: orders that need more signatures than their own. Such an order is known by its number, the leaf of its proposal.
- * `show` tells the SHA-256 of the statement that it shows, and `approve` signs that statement or none.
+ * `taactl approval …`: orders that need further signatures. Such an order is identified by the leaf index of its proposal. `show` prints
+ * the SHA-256 of the statement, and `approve` signs only a statement with that hash.
  */
 
 import { taiNs } from '../../../../src/time/types.js';

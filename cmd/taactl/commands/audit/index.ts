@@ -54,7 +54,7 @@ function timeOf(view: RecordView | null, key = 'time', label = utc): string {
   return /^[1-9]\d*$/.test(tai) ? label(taiNs(BigInt(tai))) : '-';
 }
 
-/** When it happened, for a record that could only be committed later. */
+/** The time of the event, for a record that could only be committed later. */
 export function happenedOf(view: RecordView | null): readonly (readonly [string, string])[] {
   const happened = view?.['happened'];
   if (typeof happened !== 'object' || happened === null || Array.isArray(happened)) return [];
@@ -64,7 +64,7 @@ export function happenedOf(view: RecordView | null): readonly (readonly [string,
   return [['happened', `between ${timeOf(range, 'earliest')} and ${timeOf(range, 'latest')}`]];
 }
 
-/** Records hold only the names of reasons: those of refusals, or those of docs/reference/error-reasons.md. */
+/** Looks up the meaning of a record's reason code: a refusal, or one of docs/error-reasons.md. */
 function meaningOf(view: RecordView | null): readonly (readonly [string, string])[] {
   const reason = textOf(view, 'reason');
   const refusals: Readonly<Record<string, string>> = refusalReasons;
@@ -79,7 +79,7 @@ const MAX_LINES = 10_000;
 
 const recordTypeNames = Object.keys(recordTypes);
 
-/** A copied directory has no history, and nodes may still be preparing theirs. */
+/** Warns of a full scan: a copied directory has no history index, and nodes may still be building theirs. */
 export const tellOfReading = ({ stderr }: Session): void =>
   void stderr.write('taactl: reading the log, because no history of it is ready; this can take minutes\n');
 
@@ -176,7 +176,7 @@ interface SelectiveFlags extends PeriodFlags {
 const isSelective = ({ device, person, node, type, since, until }: SelectiveFlags): boolean =>
   [device, person, node, type, since, until].some((given) => given !== undefined);
 
-/** The newest records that are meant or, after --from, the first ones. */
+/** The newest records that match the filters or, with --from, the first ones. */
 async function selected(
   log: DirectoryLog,
   deviceIn: (typed: string) => Promise<string>,
@@ -232,7 +232,7 @@ const recordColumns: readonly Column<SeenRecord>[] = [
 const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
 
 const datedColumns: readonly Column<SeenRecord>[] = [
-  // Two times would crowd out what happened.
+  // UTC is a detail column, because two times would crowd out the summary.
   ...recordColumns.slice(0, 2).map((column, n) => ({ ...column, detail: n === 1 })),
   {
     title: 'cluster time (JST)',
@@ -241,10 +241,10 @@ const datedColumns: readonly Column<SeenRecord>[] = [
   ...recordColumns.slice(2),
 ];
 
-/** Whoever asks for something that happened knows its time in Japan. */
+/** The table of search results. It adds JST, in which people know the time of an event. */
 export const foundTable = (records: readonly SeenRecord[]): string => renderTable(datedColumns, records);
 
-/** A spreadsheet has room for more. */
+/** CSV has the summary in full. */
 const csvColumns: readonly Column<SeenRecord>[] = [
   ...datedColumns.slice(0, -1),
   { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
@@ -290,7 +290,7 @@ const get = command(
           throw new CliError(exitCodes.failed, 'NOT_FOUND', `leaf ${index} names no body`);
         for (const [i, hash] of hashes.entries()) {
           const { body } = await reader.body(Buffer.from(hash, 'hex'));
-          // It may hold personal data: an existing file that others can read is replaced, not written to.
+          // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
           await replaceFile(i === 0 ? flags.body : `${flags.body}.statement`, body, 0o600);
         }
       }

@@ -1,4 +1,4 @@
-/** `taactl audit verify`: the whole log, of the running nodes or of a copied data directory, and what was found. */
+/** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
 import { statSync } from 'node:fs';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
@@ -41,7 +41,7 @@ export const verifyCommand = command(
       })
       .option('save-checkpoint', optional('save the verified checkpoint in this file')),
   async (flags, session) => {
-    // Before the hours that a long log takes.
+    // Check this first, because verifying a long log takes hours.
     if (flags.saveCheckpoint !== undefined) requireWritable('--save-checkpoint', flags.saveCheckpoint);
     if (flags.dataDir !== undefined) await verifyDirectory(flags, flags.dataDir, session);
     else await verifyNodes(flags, session);
@@ -54,9 +54,9 @@ type VerifyFlags = GlobalFlags & {
 };
 
 /**
- * The checkpoints that are named, and the one that --save-checkpoint would replace: it may be the only proof of a rollback.
- * @param trusted null: checkpoints of any log are accepted
- * @throws CliError usage: a wrong file says nothing about the log
+ * Reads the --checkpoint files, and the file that --save-checkpoint would replace: it may be the only proof of a rollback.
+ * @param trusted the genesis; null accepts checkpoints of any log
+ * @throws CliError usage for a wrong file, which says nothing about the log
  */
 function keptIn(
   { checkpoint: named = [], saveCheckpoint }: VerifyFlags,
@@ -182,7 +182,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
   });
 }
 
-/** The file may hold an older checkpoint that proves what is wrong, so only one of a sound log replaces it. */
+/** Saves the checkpoint unless the log is damaged: the older checkpoint in the file may be the proof of the damage. */
 export async function keepCheckpoint(
   file: string,
   { checkpoint, verdict }: Pick<AuditReport, 'checkpoint' | 'verdict'>,
@@ -192,7 +192,7 @@ export async function keepCheckpoint(
   else stderr.write(`taactl: no checkpoint was saved in ${file}; the findings say why\n`);
 }
 
-/** In the order of --endpoints, but nodes that may still be fetching old records come last: nobody could read their whole log. */
+/** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */
 async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
   const answers = await connection.callAll('GetStatus', {});
   const behind = answers.flatMap((answer) =>

@@ -1,4 +1,4 @@
-/** `taactl ca …`: the certificate authority and the birth of a cluster. Runs offline, best on a machine without a network. */
+/** `taactl ca …`: the certificate authority and the bootstrap of a cluster. Runs offline, best on a machine without a network. */
 
 import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -25,7 +25,10 @@ import { flag, needed, optional } from '../../../shared/options.js';
 
 const inTheClear = flag('laboratory: keep keys in the clear');
 
-/** Only laboratories may keep keys in the clear. @throws CliError usage if there is no passphrase otherwise */
+/**
+ * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
+ * @throws CliError usage if the passphrase is missing elsewhere
+ */
 async function protection(flag: string, file: string | undefined, lab: boolean): Promise<Uint8Array | null> {
   if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
   if (lab) return null;
@@ -36,7 +39,7 @@ async function protection(flag: string, file: string | undefined, lab: boolean):
   return readPassphrase(file);
 }
 
-/** For a key that is about to be made. A weak passphrase is not refused, because scripts of earlier releases may use one. */
+/** Reads the passphrase for a new key. A weak one only causes a warning, because scripts of earlier releases may use one. */
 async function newProtection(
   { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
   session: Session,
@@ -198,7 +201,10 @@ function requireNames(site: string | undefined, dnsNames: readonly string[]): vo
     throw usageError(`--dns: ${JSON.stringify(wrong)} is not a DNS name in lower case`);
 }
 
-/** Clients without the SDK recognise a node by the DNS name that it has from its name and cluster. @throws CliError usage */
+/**
+ * Rejects a DNS name that belongs to another node: clients without the SDK identify a node by `<name>.<cluster>`.
+ * @throws CliError usage
+ */
 function requireOwnName(
   { name, cluster }: { readonly name: string; readonly cluster: string },
   dnsNames: readonly string[],

@@ -1,4 +1,4 @@
-/** Who confirmed the clock that measured, for a reader who has only the certificate. */
+/** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
 
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
 
@@ -19,7 +19,7 @@ const anomalyWords = {
   confirmed: 'the monitor sources found the reference wrong',
 } as const;
 
-/** Who confirmed the clock that measured, for a reader who has only the certificate. */
+/** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
 export function confirmationFields({
   clock,
   confirmation,

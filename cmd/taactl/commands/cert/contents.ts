@@ -1,4 +1,4 @@
-/** What a bracket or a doubts file holds, for `taactl cert show`. Nothing is verified here. */
+/** Lists the contents of a bracket or a doubts file, for `taactl cert show`. Nothing is verified here. */
 
 import { CborError } from '../../../../src/base/cbor.js';
 import { orNull } from '../../../../src/base/cbor-reader.js';

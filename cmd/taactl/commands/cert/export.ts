@@ -1,4 +1,4 @@
-/** `taactl cert show --export`: a certificate as files for whoever has OpenSSL and nothing of ours. */
+/** `taactl cert show --export`: writes a certificate as files that OpenSSL alone can verify. */
 
 import { posixSeconds } from '../../../../src/base/calendar.js';
 import { opensslFiles } from '../../../../src/verify/openssl-files.js';
@@ -12,7 +12,7 @@ interface Exported {
   readonly statement: TimeAuditStatement;
 }
 
-/** Writes BASE.p7m and BASE.pem, and says how they are verified years later: when the certificates of then have expired. */
+/** Writes BASE.p7m and BASE.pem, and prints an OpenSSL command that verifies them even after the signer's chain has expired. */
 export async function exportFiles(
   flags: GlobalFlags,
   session: Session,

@@ -1,4 +1,7 @@
-/** The files that `taactl cert` takes: certificates, receipts, brackets, doubts files. A wrong kind is told as one, with the right one. */
+/**
+ * Reads the files that `taactl cert` takes: certificates, receipts, brackets and doubts files. The error for a wrong kind names the right
+ * one.
+ */
 
 import { existsSync } from 'node:fs';
 import { join, parse } from 'node:path';
@@ -35,8 +38,8 @@ export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   withoutArmour(readFileOf(flag, file));
 
 /**
- * The doubts files among the arguments, and that of --doubts. If neither names one, NAME.doubts and NAME.new.doubts beside each
- * file are used, as `cert get` writes them: a script that was written before there were doubts then hears of them, too.
+ * The doubts files among the arguments and in --doubts. If there are none, NAME.doubts and NAME.new.doubts beside each file are used, as
+ * `cert get` writes them, so that scripts written before doubts existed take them into account too.
  */
 export function doubtsFilesOf(
   named: readonly string[],
@@ -71,13 +74,13 @@ export function readGiven(file: string): Given {
     : { certificate: null, receipt: bytes };
 }
 
-/** @throws CborError when it is neither of the two */
+/** @throws CborError if the file is neither a certificate nor a receipt */
 export const certificateIn = ({ certificate, receipt }: Given): Uint8Array =>
   certificate ?? decodeReceipt(receipt ?? new Uint8Array(0)).certificate;
 
 /**
- * Also with --receipt, FILE itself is verified: the receipt must be the one of this certificate.
- * @throws CliError usage when a file is of the wrong kind, which says nothing about the evidence
+ * FILE itself is verified even with --receipt, so the receipt must belong to this certificate.
+ * @throws CliError usage if a file is of the wrong kind, which says nothing about the evidence
  */
 export function givenToVerify(file: string, receipt: string | undefined): Given {
   const given = readGiven(file);
@@ -100,13 +103,16 @@ export interface ReadCertificate {
   readonly signer: Certificate;
 }
 
-/** Without verifying it. Call it within `asFormat`. */
+/** Decodes a certificate without verifying it. Call it within `withFormatErrors`. */
 export function statementIn(der: Uint8Array): ReadCertificate {
   const { content, signer } = readSignedData(der);
   return { der, statement: decodeStatement(content), signer };
 }
 
-/** @param otherwise begins the message @throws CliError usage when the bytes cannot be read */
+/**
+ * @param messagePrefix the start of the error message
+ * @throws CliError usage if the bytes cannot be decoded
+ */
 export function asFormat<T>(otherwise: string, read: () => T): T {
   try {
     return read();

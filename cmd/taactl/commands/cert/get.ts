@@ -1,6 +1,6 @@
 /**
- * `taactl cert get`: evidence of any age from the log, the certificate of one audit or the bracket around a moment, and with it the
- * current doubts file of the device.
+ * `taactl cert get`: fetches evidence of any age from the log, either the certificate of one audit or the bracket around a moment, together
+ * with the device's current doubts file.
  */
 
 import { existsSync } from 'node:fs';
@@ -91,13 +91,16 @@ async function withSource<T>(
       work(directorySource(log, theDevice(log.devices, flags.device))),
     );
   }
-  // An unknown device is refused at once; the whole log would be read for it.
+  // Look the device up first: a search for an unknown one would read the whole log.
   return withConnection(flags, session, async (connected) =>
     work(clusterSource(connected.connection, await deviceNamed(connected, flags.device))),
   );
 }
 
-/** A file that knows more stays, and the new one is written beside it. @returns what to print, and the file that stayed */
+/**
+ * If the existing doubts file is newer or has a doubt that the fetched one lacks, it is kept and the new one is written beside it.
+ * @returns the output fields, and the file that was kept
+ */
 async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts, genesisFile: Uint8Array) {
   if (!doubts.ok) {
     const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
@@ -167,7 +170,7 @@ async function getBracket(flags: Wanted, session: Session, asked: Asked): Promis
   const { writeTogether } = await import('../../../../src/operator/new-files.js');
   writeTogether([{ file, contents: bracket }]);
   const { document, fields, kept } = await writeDoubts(flags, fetched, genesisFile);
-  // Without one of your own, what is shown rests on the word of the node. The file can be judged again elsewhere.
+  // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
   const { genesis, hash } =
     given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
   answerMoment(

@@ -144,7 +144,7 @@ async function askedLater(
   });
 }
 
-/** Shown below the statement, which stays as it was signed. */
+/** Later findings are shown below the statement, which stays as it was signed. */
 function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly Line[]): string {
   const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
   const head = renderFields([

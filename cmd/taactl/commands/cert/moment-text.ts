@@ -1,4 +1,4 @@
-/** Prints an answer of src/verify/answer: for people with the answer as the first line, for programs as a document. */
+/** Prints an answer of src/verify/answer: as text with the answer on the first line, or as a document for programs. */
 
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
@@ -37,7 +37,7 @@ export const lineFields = (lines: readonly Line[]): Fields =>
 /** Select Graphic Rendition of ECMA-48: green, yellow and red. */
 const colours = { good: 32, doubt: 33, bad: 31 } as const;
 
-/** Writes the answer before the rest of the output, unless that is for a program. */
+/** Writes the answer before the rest of the output, except in JSON and YAML. */
 export function printFirstLine(
   { stdout, environment }: Session,
   flags: GlobalFlags,
@@ -49,7 +49,7 @@ export function printFirstLine(
   stdout.write(hasColour ? `\x1b[1;${colours[words.tone]}m${line}\x1b[0m\n\n` : `${line}\n\n`);
 }
 
-/** @param fields what follows the lines of the answer */
+/** @param fields printed after the lines of the answer */
 export function printAnswer(
   session: Session,
   flags: GlobalFlags,

@@ -1,4 +1,4 @@
-/** `taactl cert page`: `taactl cert verify` for whoever has a browser and nothing of ours. */
+/** `taactl cert page`: writes an HTML file that does what `taactl cert verify` does, in a browser. */
 
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';

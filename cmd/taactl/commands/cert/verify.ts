@@ -1,6 +1,6 @@
 /**
- * `taactl cert verify`: whether evidence is genuine, and what it answers about a certificate or a moment. The two are kept apart: a
- * genuine certificate says nothing about a time for which it does not vouch, nor about what was found out later.
+ * `taactl cert verify`: checks that evidence is genuine, and reports what it says about a certificate or a moment. These are separate
+ * results: a genuine certificate says nothing about times that it does not cover, or about later findings.
  */
 
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -92,17 +92,17 @@ export const verifyCommand = command(
   },
 );
 
-/** One verification: who is told, and what is trusted. */
+/** The context of one verification: where the output goes, and which genesis is trusted. */
 export interface Run {
   readonly flags: GlobalFlags & { readonly final?: boolean | undefined };
   readonly session: Session;
   readonly genesis: Genesis;
   readonly hash: string;
-  /** The genesis came with the evidence, from those whose word is to be verified. */
+  /** True if the genesis came with the evidence, from the party that is being verified. */
   readonly isTheirs: boolean;
 }
 
-/** What is printed beside the answer. */
+/** Extra output beside the answer. */
 export interface Details {
   readonly fields: Fields;
   readonly document: Readonly<Record<string, Json>>;
@@ -120,14 +120,14 @@ export function askedIn({
   readonly at?: string | undefined;
   readonly token?: string | undefined;
 }): Asked | null {
-  // With the limit of a document, so that a whole PDF is named as one.
+  // Use the size limit of a document, so that a whole PDF given by mistake is recognised as one.
   if (token !== undefined) return { token: readFileOf('--token', token, fileKinds.document) };
   return at === undefined ? null : typedMoment(at, (text) => parseInstant('--at', text));
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** A certificate alone proves nothing about the log; what counts is its receipt. */
+/** Reads a bracket or a receipt. A certificate alone proves nothing about the log. */
 function evidenceIn(name: string, receipt?: string): Uint8Array {
   const bytes = readEvidenceFile(name);
   return isBracket(bytes) ? bytes : (givenToVerify(name, receipt).receipt ?? NOTHING);

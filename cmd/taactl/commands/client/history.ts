@@ -1,4 +1,4 @@
-/** `taactl client history`: the past audits of one device, for people who have to answer for them. */
+/** `taactl client history`: the past audits of one device. */
 
 import { concernTitle } from '../../../../src/authority/concerns/titles.js';
 import { doubtsOfAudit } from '../../../../src/history/audit-doubts.js';
@@ -27,7 +27,7 @@ const DOUBTS_UNKNOWN =
   'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter).';
 
 interface Audit extends AuditRow {
-  /** Those in force about its certificate. */
+  /** The doubts in force that concern this audit's certificate. */
   readonly doubts: readonly Doubt[];
 }
 
@@ -68,7 +68,7 @@ export const historyCommand = command(
 );
 
 interface Found {
-  /** Its id. The question names the device as the person typed it. */
+  /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
   readonly rows: readonly AuditRow[];
   readonly known: ListedDoubts | null;
@@ -90,7 +90,7 @@ async function auditsAt(
   session: Session,
   question: PastAuditQuestion,
 ): Promise<readonly AuditRow[]> {
-  // A subscriber depends on the history of a node: it cannot read the log instead.
+  // A subscriber cannot scan the log, and so depends on a node's history index.
   if (connection.isOfSubscriber) {
     const { OwnLog } = await import('../../../../src/operator/own-log.js');
     return new OwnLog(connection, question.device).audits(question);
@@ -123,18 +123,18 @@ const summaryOf = (audits: readonly Audit[]): string => {
   return `${audits.length} ${audits.length === 1 ? 'audit' : 'audits'}${counts.join('')}`;
 };
 
-/** To the microsecond; the exact values stand in the JSON. */
+/** Milliseconds, rounded to the microsecond; the JSON has the exact values. */
 const msOf = (ns: bigint): number => Math.round(Number(ns) / 1_000) / 1_000;
 
 const signedMs = (ns: bigint): string => `${ns > 0n ? '+' : ''}${msOf(ns).toFixed(3)}`;
 
-/** The middle of what was found, and how far the truth may be from it. */
+/** The midpoint and half-width of the measured interval. */
 const offsetOf = ({ found }: AuditRow): { readonly offset: bigint; readonly uncertainty: bigint } | null =>
   found && { offset: (found.low + found.high) / 2n, uncertainty: (found.high - found.low + 1n) / 2n };
 
 const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.taiMinusUtc });
 
-/** `2026-12-31T23:59:60.123456789Z` as people write it, to the second. */
+/** Shortens `2026-12-31T23:59:60.123456789Z` to `2026-12-31 23:59:60`. */
 const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
 
 const columns: readonly Column<Audit>[] = [
@@ -163,7 +163,7 @@ const msText = (ns: bigint | undefined): string => (ns === undefined ? '-' : msO
 const doubtText = ({ id, cause, since, until, reported }: Doubt): string =>
   `doubt ${id}: ${concernTitle({ kind: 'doubt', cause }, 'en')}; from ${since === null ? 'an unknown time' : utc(since)} to ${utc(until)}, reported at ${utc(reported)}\n`;
 
-/** With the meaning of every reason and doubt that occurs. */
+/** The table of audits, followed by the meaning of every reason and doubt in it. */
 function auditTable(audits: readonly Audit[]): string {
   if (audits.length === 0) return '';
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();

@@ -1,6 +1,6 @@
 /**
- * `taactl client add-key`, `suspend-key`, `restore-key`: the keys of a device. Add the new key before you suspend the old
- * one: a device without a key is not audited. A suspended key can be restored; one that somebody else may have cannot.
+ * `taactl client add-key`, `suspend-key`, `restore-key`: the keys of a device. Add the new key before suspending the old one, because a
+ * device without a key is not audited. A suspended key can be restored; a compromised one cannot.
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';

@@ -30,7 +30,7 @@ export interface ListedClient extends Client__Output {
   readonly connectedTo: readonly string[];
 }
 
-/** @param typed how a person names one device; empty: all */
+/** @param typed a device's name or id as a person typed it, or empty for all */
 export async function listedClients(connected: Connected, typed: string): Promise<readonly ListedClient[]> {
   const one = typed === '' ? null : await deviceNamed(connected, typed);
   const clients = one === null ? await clientsOf(connected, '') : [one];
@@ -43,7 +43,7 @@ export async function listedClients(connected: Connected, typed: string): Promis
   }));
 }
 
-/** With what its last audits, keys and restrictions mean now, judged as on the console. */
+/** A device with its present state, derived from its audits, keys and restrictions as in the console. */
 interface JudgedClient extends ListedClient {
   readonly judged: Device;
 }
@@ -86,7 +86,7 @@ export const listCommand = command(
     }),
 );
 
-/** Keys are shown by their hash, with which they are suspended and restored. */
+/** Keys are shown by their hash, which suspend-key and restore-key take. */
 const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: JudgedClient) => ({
   ...(jsonOf(client) as Readonly<Record<string, Json>>),
   state: judged.state,
@@ -108,7 +108,7 @@ function auditAge({ judged: { auditAgeS }, lastSequence }: JudgedClient): string
   return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
 }
 
-/** One paragraph for each state that occurs and needs somebody. */
+/** One paragraph of advice for each state in the list that needs attention. */
 const adviceFor = (clients: readonly JudgedClient[], { connection }: Connected): string =>
   troubledStates
     .filter((state) => clients.some(({ judged }) => judged.state === state))
@@ -171,7 +171,7 @@ function clientFields(client: JudgedClient, units: readonly ReturnType<typeof un
   ]);
 }
 
-/** How a device is audited. */
+/** The audit policy as output fields. */
 export const auditFields = (
   policy: AuditPolicy__Output | null,
 ): readonly (readonly [name: string, value: string])[] =>

@@ -1,7 +1,7 @@
 /**
- * `taactl client add-unit`, `remove-unit`: the certificates of a device's time-stamping units. They tie a time-stamp to the
- * device. Register the next certificate before it is used, and keep the old one until nobody asks about its time-stamps
- * between two audits any more. One certificate may serve several devices, as in a shared HSM.
+ * `taactl client add-unit`, `remove-unit`: the certificates of a device's time-stamping units, which tie a time-stamp to the device.
+ * Register a new certificate before it is used, and keep the old one until nobody asks about its time-stamps between two audits any more.
+ * One certificate may serve several devices, as in a shared HSM.
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
@@ -72,7 +72,7 @@ export const unitCommands: readonly Command[] = [
     ),
 ];
 
-/** The unit is registered all the same: the TSA chose its key, and other verifiers may rely on it. */
+/** Only warns of an unsupported algorithm: the TSA chose its key, and other verifiers may support it. */
 function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
   const algorithm = unjudgedKey(spki);
   if (algorithm === null) return;

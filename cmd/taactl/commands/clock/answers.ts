@@ -1,4 +1,4 @@
-/** The nodes' answers about their clocks. */
+/** Queries the nodes about their clocks. */
 
 import { builtinLeapTable, taiMinusUtcAt } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
@@ -17,7 +17,7 @@ export async function clocksOf(connected: Connected, session: Session): Promise<
   return answers;
 }
 
-/** Records carry no TAI − UTC, so their times are converted with the leap-second list of this program. */
+/** Warns if this program's leap-second list is out of date. Records carry no TAI − UTC, so their times are converted with that list. */
 export async function warnOfOtherLabels({ connection }: Connected, session: Session): Promise<void> {
   const { value } = await connection.call('GetClock', {});
   const { bestTaiNs, taiMinusUtcS } = value.now ?? { bestTaiNs: '0', taiMinusUtcS: 0 };

@@ -98,7 +98,7 @@ export const plotCommand = command(
 );
 
 /**
- * A node that has left the cluster is still in the log; a name that never was a member's is a typing mistake.
+ * Called when the log has nothing about a node. A former member is in the log, so a name that is not a member's is a typing mistake.
  * @throws CliError usage
  */
 async function requireMember({ connection }: Connected, name: string): Promise<void> {
@@ -132,7 +132,7 @@ async function history(
   await connected.connection.askNewest();
   await warnOfOtherLabels(connected, session);
   const reader = new LogReader(connected.connection);
-  // The newest record belongs to the period that ends with it. A cluster without a record has no time yet.
+  // Add 1 ns so that the period includes the newest record. A cluster without records has no time yet.
   const to =
     flags.to === undefined
       ? taiNs(((await newestTime(reader)) ?? taiFromDate(Date.now())) + 1n)
@@ -146,7 +146,7 @@ async function history(
   return { period, facts: await readClockHistory(reader, period, isWanted) };
 }
 
-/** 64-bit numbers as decimal strings; leaves and counts too, as everywhere. */
+/** All numbers become decimal strings, including leaf indexes and counts, as in other commands. */
 export function factJson(fact: ClockHistoryFact): Json {
   return {
     utc: utcOrNull(fact.time),
@@ -173,7 +173,7 @@ export const factTable = (facts: readonly ClockHistoryFact[]): string =>
 
 function lateness({ delayed, committed, time }: ClockHistoryFact): string {
   if (!delayed) return '';
-  // The time of a cluster without a quorum stands still: the record may bear an earlier one than what it tells of.
+  // Cluster time stands still without a quorum, so the record may be dated before the event that it reports.
   const isAfter = committed !== null && (time === null || committed >= time);
   return `; DELAYED: nobody could commit it then${isAfter ? `, on record since ${utc(committed).slice(0, 23)}` : ''}`;
 }

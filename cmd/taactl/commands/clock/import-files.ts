@@ -1,6 +1,6 @@
 /**
- * Files that go into the log: read here before anything is signed, by the rules of the version that the cluster has in force. What is
- * shown is what every node will record.
+ * Reads files that go into the log before anything is signed, by the rules of the cluster's state machine version, so that the output shows
+ * what every node will record.
  */
 
 import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../../src/authority/file-rules.js';
@@ -10,7 +10,7 @@ import { TimeTransferError, type FileRules } from '../../../../src/time/transfer
 import type { Connected } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 
-/** The version from which on files are read as people have them. */
+/** The first state machine version that accepts the files as they occur in practice. */
 const SINCE = 6;
 
 function tooOld(version: number, why: string): CliError {
@@ -27,7 +27,7 @@ export async function versionInForce({ connection }: Connected): Promise<number>
 }
 
 /**
- * @param read has succeeded by the newest rules
+ * @param read parses the file, and has already succeeded under the newest rules
  * @throws CliError if the version in force refuses the file
  */
 export async function readInForce<T>(connected: Connected, read: (rules: FileRules) => T): Promise<T> {
@@ -40,7 +40,7 @@ export async function readInForce<T>(connected: Connected, read: (rules: FileRul
   }
 }
 
-/** @throws CliError if the version in force takes no detached body of that size */
+/** @throws CliError if the version in force does not accept a detached body of that size */
 export async function requireRoom(connected: Connected, bytes: number): Promise<void> {
   const version = await versionInForce(connected);
   if (bytes > maxBodyOf(version)) throw tooOld(version, tooLong('the files', bytes, maxBodyOf(version)));
@@ -49,7 +49,7 @@ export async function requireRoom(connected: Connected, bytes: number): Promise<
 const tooLong = (what: string, bytes: number, most: number): string =>
   `${what} have ${bytes.toLocaleString('en')} bytes, and a record holds ${most.toLocaleString('en')}`;
 
-/** @throws NamedFileError, and CliError usage for more than any record holds */
+/** @throws NamedFileError, or CliError usage if the files are too large for any record */
 export function readImports(paths: readonly string[]): readonly Uint8Array[] {
   const files = paths.map((path) => new Uint8Array(readNamedFile(path, fileKinds.timeTransfer)));
   const bytes = files.reduce((sum, { length }) => sum + length, 0);

@@ -1,4 +1,4 @@
-/** `taactl clock import …`: what becomes known after the fact, put on record beside the original measurements. */
+/** `taactl clock import …`: records corrections that become known later, beside the original measurements. */
 
 import { parseCggtts, type CggttsFile } from '../../../../src/time/cggtts.js';
 import { parseCircularT } from '../../../../src/time/circular-t.js';
@@ -12,7 +12,7 @@ import { command, group, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { needed } from '../../../shared/options.js';
 
-/** With the files exchanged, the correction would be recorded for good with the wrong sign. */
+/** Rejects swapped files, which would record the correction permanently with the wrong sign. */
 function requireSides(own: CggttsFile, nict: CggttsFile): void {
   const isNict = ({ laboratory }: CggttsFile): boolean => /^NICT\b/i.test(laboratory);
   if (isNict(nict) && !isNict(own)) return;
@@ -22,7 +22,7 @@ function requireSides(own: CggttsFile, nict: CggttsFile): void {
   );
 }
 
-/** Why the two files have no track in common. */
+/** Explains why the two files have no track in common. */
 export function nothingInCommon(own: CggttsFile, nict: CggttsFile): string {
   const means = [own, nict].find(({ tracks }) => tracks.every(isMeanOfSeveral));
   if (means !== undefined) {
@@ -50,7 +50,7 @@ interface Compared {
   readonly view: CommonView;
 }
 
-/** @throws TimeTransferError that says which of the two files it means */
+/** @throws TimeTransferError whose message names the option */
 function readNamed(option: string, text: string, rules: FileRules): CggttsFile {
   try {
     return parseCggtts(text, rules);
@@ -70,7 +70,7 @@ export function compareFiles(own: string, nict: string, rules: FileRules): Compa
 
 type Field = readonly [name: string, value: string];
 
-/** What may be wrong with a file, as it will stand in the record. */
+/** Warnings about a file, as they will appear in the record. */
 export function warningsOf(name: '--own' | '--nict', file: CggttsFile): readonly Field[] {
   const { wrongChecksum } = file.skipped;
   const named = file.wrongLines.join(', ') + (wrongChecksum > file.wrongLines.length ? ' …' : '');
@@ -108,7 +108,7 @@ const importCommonView = command(
   async (flags, session) => {
     const [own = new Uint8Array(0), nict = new Uint8Array(0)] = readImports([flags.own, flags.nict]);
     const read = (rules: FileRules) => compareFiles(textOf(own), textOf(nict), rules);
-    // Read here first, so that nothing is signed that no node would accept.
+    // Parse locally first, so that nothing is signed that no node would accept.
     read('practice');
     const { detailsOf } = await import('../../../../src/operator/ordering.js');
     const { CommonViewFiles } = await import('../../../../src/authority/common-view-files.js');

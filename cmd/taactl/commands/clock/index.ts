@@ -26,7 +26,7 @@ import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reaso
 
 const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
 
-/** `no answer: 7, server not synchronised: 2`. A newer node may know a test that has no words here. */
+/** For example `no answer: 7, server not synchronised: 2`. A test that only a newer node knows is shown by its name. */
 const rejectionText = (rejections: readonly { readonly test: string; readonly count: string }[]): string =>
   rejections.map(({ test, count }) => `${reasons[test]?.what ?? test}: ${count}`).join(', ');
 
@@ -45,7 +45,7 @@ const status = command(
     }),
 );
 
-/** What subscribers are told of the clocks: a row for each reference of each node. */
+/** The subscribers' view of the clocks: one row for each reference of each node. */
 function measuredTable(answers: readonly ClockAnswer[]): string {
   const rows = answers.flatMap((answer) => {
     const references = 'value' in answer ? answer.value.sources : [];
@@ -146,7 +146,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
   return [clocks, asked, ...(peers.length === 0 ? [] : [watched])].join('\n');
 }
 
-/** Time until the clock serves, from polling interval and budget; 'not by itself' if there is nobody to ask, or a latch is set. */
+/** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
 const servesIn = ({ state, toSynchronisationNs }: GetClockResponse__Output): string => {
   if (toSynchronisationNs === '-1') return 'not by itself';
   if (['synchronised', 'holdover'].includes(word(state) ?? '')) return 'now';
@@ -233,7 +233,7 @@ const sourceJson = ({ rejections, refusals, ...source }: Source) => ({
   rejections: Object.fromEntries(rejections.map(({ test, count }) => [test, count])),
 });
 
-/** The last eight requests, oldest first. */
+/** The outcomes of the last eight requests as bits, oldest first. */
 const reachOf = (reach: number): string => reach.toString(2).padStart(8, '0');
 
 const NO_ADDRESS =

@@ -107,7 +107,7 @@ const approve = command(
     const bytes = new Uint8Array(readNamedFile(flags.file, fileKinds.leapSeconds));
     const read = (rules: FileRules) =>
       parseLeapTable(Buffer.from(bytes).toString('latin1'), flags.source, rules);
-    // Read here first, so that no list is signed that no node would accept.
+    // Parse locally first, so that no list is signed that no node would accept.
     const table = read('practice');
     const { detailsOf } = await import('../../../../src/operator/ordering.js');
     const details = detailsOf(bytes);

@@ -1,4 +1,4 @@
-/** The tree of commands as data, for completion and manual pages. It is written down while the commands declare themselves. */
+/** The command tree as data, for completion and manual pages. It is recorded while the commands declare themselves. */
 
 import type { Argv, Options } from 'yargs';
 import { loadCommands } from '../../commands.js';
@@ -35,7 +35,7 @@ function described(
       commands.push(described({ words: [...head.words, word], synopsis: rest.join(' '), describe }, inner));
     },
   };
-  // yargs does not tell what was declared. Its other methods say nothing that is described here.
+  // yargs cannot list what was declared, so a proxy records the calls. It ignores the methods that add nothing to the description.
   const cli = new Proxy(heard as Record<string, ((...args: unknown[]) => unknown) | undefined>, {
     get:
       (methods, name: string) =>
@@ -49,7 +49,7 @@ function described(
   return { ...head, positionals, options, commands };
 }
 
-/** No command is run. */
+/** A dummy session: commands are only declared, never run. */
 const nowhere: Session = {
   stdout: { write: () => undefined },
   stderr: { write: () => undefined },

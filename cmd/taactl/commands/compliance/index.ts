@@ -1,4 +1,4 @@
-/** `taactl compliance …`: the criteria with their evidence, row × site, and the folder for an examiner. */
+/** `taactl compliance …`: shows the criteria with their evidence for each site, and exports a folder for an examiner. */
 
 import { readdirSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
@@ -55,7 +55,10 @@ async function withTable<T>(
   });
 }
 
-/** `o10` means O10 H and O10.1 to O10.4, `f` all that begin with it. @throws CliError usage */
+/**
+ * Keeps only the wanted rows: `o10` selects O10 H and O10.1 to O10.4, and `f` every row that begins with F.
+ * @throws CliError usage
+ */
 function narrowed(scheme: Scheme, wanted: readonly string[]): Scheme {
   const plain = (id: string): string => id.normalize('NFKC').toUpperCase().replaceAll(' ', '');
   const means = (name: string, id: string): boolean =>

@@ -1,4 +1,4 @@
-/** What the table of the criteria is made from: a running cluster, or a copied data directory. Both give the same. */
+/** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
 
 import type { Evidence } from '../../../../src/auditor/export/write.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -20,14 +20,14 @@ export function withSource<T>(
   return withConnection(flags, session, async ({ connection }) => work(await sourceAt(connection)));
 }
 
-/** Adds the days on which their documents were filed, which limit how long they are valid. */
+/** Adds the days on which the entries' documents were filed, which limit how long they are valid. */
 export const withFiling = async (
   connection: Connection,
   entries: readonly KnownEntry[],
 ): Promise<readonly KnownEntry[]> =>
   withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
 
-/** What no checkpoint in the copy covers is left out: nothing there proves it. */
+/** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
 async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
   const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
   const { CopiedHistory } = await import('../../../../src/auditor/offline/copied-history.js');

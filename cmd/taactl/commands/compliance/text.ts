@@ -1,4 +1,4 @@
-/** The table of the criteria for a terminal. */
+/** Renders the compliance table for a terminal. */
 
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { bases, basisWords, type Colour, type Finding } from '../../../../src/compliance/core/finding.js';
@@ -15,7 +15,7 @@ import {
 import { printable, renderTable } from '../../../shared/output/table.js';
 import type { Language } from '../../../../src/base/language.js';
 
-/** Red stands out without colours, too. */
+/** Red is in capitals, so that it stands out without colours. */
 const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));
 
 const evidenceOf = ({ entries, records }: Finding): string =>
@@ -34,7 +34,7 @@ const summaryOf = (table: Table, language: Language): readonly string[] => [
   `Green rows, by their weakest evidence: ${bases.map((basis) => `${greenBy(table, basis)} ${basisWords[basis].meaning.en}`).join(', ')}`,
 ];
 
-/** Of each row the first evidence; all of it is one command away. */
+/** The first piece of a row's evidence, and how many more there are. */
 function firstEvidence({ findings }: JudgedRow): string {
   const all = findings.filter(({ colour }) => colour === 'green').map(evidenceOf);
   const [first = '-', ...others] = new Set(all.flatMap((text) => (text === '' ? [] : text.split(', '))));
@@ -78,7 +78,7 @@ export function overviewOf(table: Table, language: Language): string {
   return grid + lines(['', ...toDo, ...(toDo.length > 0 ? [''] : []), ...summaryOf(table, language), more]);
 }
 
-/** The same remedy at three nodes is said once. */
+/** Consecutive tasks with the same remedy print it only once. */
 function taskLines(tasks: readonly Task[], language: Language): readonly string[] {
   return tasks.flatMap(({ finding: { colour, says, remedy }, rows }, place) => {
     const isRepeated = tasks[place + 1]?.finding.remedy.join() === remedy.join();

@@ -46,7 +46,7 @@ export const consoleCommand = command(
   },
 );
 
-/** Also when the terminal is closed or the machine shuts down: the file with the address must not stay behind. */
+/** Resolves on Ctrl-C, a closed terminal or a shutdown, so that the file with the console's address is always removed. */
 function end(session: Session): Promise<void> {
   const interrupted = session.interrupted();
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-/** `taactl document …`: the files that the register names. They lie beside the log, which only knows their salted hashes. */
+/** `taactl document …`: the files that the register refers to. They are stored beside the log, which has only their salted hashes. */
 
 import { hexOf } from '../../../../src/base/bytes.js';
 import { documentMaker, readDocument } from '../register/entry-options.js';
@@ -46,8 +46,8 @@ async function documentsOf({ connection }: Connected): Promise<readonly StoredDo
 }
 
 /**
- * A whole hash may also be of one that only a waiting order names: whoever approves that reads it first.
- * @throws CliError if none or several are meant
+ * A whole hash is accepted even if it is not listed, so that an approver can read a document that only a waiting order names.
+ * @throws CliError unless exactly one document matches
  */
 async function documentMeant(
   connected: Connected,
@@ -101,7 +101,7 @@ const get = command(
       const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
       const found = await documentMeant(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
-      // Somebody else chose the name.
+      // The file name comes from another person, so it is sanitised.
       const safe = found.name.replace(/[\\/\p{Cc}]/gu, '_').replace(/^\.+/, '');
       const file = flags.out ?? (safe === '' ? `${hexOf(found.hash).slice(0, 16)}.bin` : safe);
       refuseExisting([file]);

@@ -37,13 +37,13 @@ function numberOf(text: string): number {
 
 interface Listing {
   readonly doubts: readonly Doubt[];
-  /** Those that the log shows and that no doubts file holds yet. */
+  /** Doubts that the log shows but that no doubts file holds yet. */
   readonly missing: readonly Doubt[];
-  /** Why verifiers do not get all of them; null if they do. */
+  /** Why verifiers do not get all doubts; null if they do. */
   readonly note: string | null;
 }
 
-/** Staff read the log, which also shows the doubts of earlier versions. Subscribers can ask only for those in the state. */
+/** Staff read the log, which also shows the doubts of earlier versions. Subscribers can query only the doubts in the state. */
 async function listing({ connection }: Connected, session: Session): Promise<Listing> {
   if (connection.isOfSubscriber) {
     const { listDoubts } = await import('../../../../src/operator/doubts.js');
@@ -64,7 +64,7 @@ async function listing({ connection }: Connected, session: Session): Promise<Lis
 const stateOf = (doubt: Doubt, { missing }: Listing): string =>
   missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
 
-/** Whose certificates a doubt concerns, with the names of devices. */
+/** Returns a function that names the node or devices whose certificates a doubt concerns. */
 async function subjects({ connection }: Connected): Promise<(doubt: Doubt) => string> {
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
@@ -158,7 +158,7 @@ const show = command(
 const unknownDoubt = (id: number): CliError =>
   new CliError(exitCodes.failed, 'NOT_FOUND', `there is no doubt ${id}; taactl doubt list shows the numbers`);
 
-/** The doubt that an order is about to change. It is looked up first, so that no order about a wrong number waits for approval. */
+/** Looks up the doubt that an order will change, so that an order with a wrong number never waits for approval. */
 async function doubtInState({ connection }: Connected, id: number): Promise<Doubt> {
   const { listDoubts } = await import('../../../../src/operator/doubts.js');
   await connection.askNewest();

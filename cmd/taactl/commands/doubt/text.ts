@@ -1,4 +1,4 @@
-/** Doubts as `taactl doubt`, `key compromise` and `register incident` read and print them. */
+/** Reads and prints doubts for `taactl doubt`, `key compromise` and `register incident`. */
 
 import type { CertificatesOfDevice } from '../../../../src/auditor/evidence/certificates-in-doubt.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -14,7 +14,7 @@ import type { Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { firstMembers } from '../../../../src/operator/answers.js';
 
-/** What the log of the most recent node shows, and how many leaves that is. */
+/** The doubts in the log of the most up-to-date node, and the size of that log. */
 export async function readDoubts(
   connection: Connection,
   session: Session,
@@ -29,7 +29,10 @@ export async function readDoubts(
   return { found: await doubtsFromLog(log, size, first, () => tellOfReading(session)), size };
 }
 
-/** An end of a period, read with the leap seconds that verifiers will use. @throws CliError usage */
+/**
+ * Parses either end of a period, with the leap-second table that verifiers will use.
+ * @throws CliError usage
+ */
 export const parseEnd = (flag: string, text: string, leap: LeapTable): TaiNs =>
   written(flag, () => readInstant(text, leap));
 

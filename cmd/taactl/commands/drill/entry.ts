@@ -26,7 +26,7 @@ const ASK_AGAIN_MS = 500;
 
 export type DrillFlags = GlobalFlags & { readonly entry?: number | undefined };
 
-/** @param plan refuses what cannot pass or would do harm, before anything is on record */
+/** @param plan prepares the drill, and refuses one that cannot pass or would do harm before anything is recorded */
 export async function holdDrill(
   flags: DrillFlags,
   session: Session,
@@ -57,7 +57,7 @@ export async function holdDrill(
       throw error;
     }
     holding.note('passed');
-    // Whatever waited for approvals on the way has got them.
+    // Any order that waited for approvals during the drill has got them by now.
     session.exitCode = exitCodes.ok;
     const isClosed = await finish(holding, entry, protocol, make);
     const document = { kind: drill.kind, entry: entry.number, closed: isClosed, protocol };
@@ -90,7 +90,7 @@ function holdingOf(connected: Connected, session: Session, protocol: string[]): 
     const interrupted = interruption();
     const end = performance.now() + withinMs;
     while (!interrupted.aborted) {
-      // Nodes that do not answer for a while are what drills are about.
+      // Nodes are expected to be unreachable for a while during a drill.
       const found = await look().catch(nullIfPassing);
       if (found !== null) return found;
       if (performance.now() > end) throw drillFailed(`waited ${withinMs / 1000} s in vain for ${what}`);

@@ -1,4 +1,4 @@
-/** `taactl drill …`: each does the real thing, and leaves its protocol in the register. */
+/** `taactl drill …`: each drill performs the real procedure, and files its protocol in the register. */
 
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';

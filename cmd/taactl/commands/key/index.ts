@@ -1,6 +1,6 @@
 /**
- * `taactl key compromise`: somebody else may have a private key. One command refuses it wherever the cluster knows it, for ever, says which
- * certificates are in doubt, and writes the request to revoke a certificate of another authority.
+ * `taactl key compromise`: reports a private key that somebody else may have. It bans the key permanently wherever the cluster knows it,
+ * lists the certificates in doubt, and writes a revocation request for a certificate of another CA.
  */
 
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
@@ -97,7 +97,7 @@ interface Told {
   readonly done: readonly Done[];
   readonly late: readonly string[];
   readonly found: Findings | null;
-  /** Devices whose unit had the key, and whose subscribers a cluster before version 7 does not tell. */
+  /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
   readonly files: readonly string[];
 }
@@ -108,7 +108,7 @@ function tell(
   { key, since, leap, done, late, found, untold, files }: Told,
 ): void {
   const doubtful = found?.certificates ?? null;
-  // One signature does not change the period of a doubt that exists already.
+  // Reporting a key again, with one signature, does not change the period of the existing doubt.
   const other = found?.doubts.find(
     (doubt) => doubt.since !== since && done.some(({ committed }) => committed === null),
   );

@@ -1,4 +1,4 @@
-/** `taactl node …`: the members of the cluster: who they are, how far they are, and orders about them; what a stopped one's directory holds. */
+/** `taactl node …`: lists the members of the cluster, gives orders about them, and inspects the directory of a stopped node. */
 
 import type { Argv } from 'yargs';
 import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
@@ -23,7 +23,7 @@ import { CliError, exitCodes, usageError } from '../../../../src/operator/errors
 import { bestView, leads, statusOfAll, type StatusAnswer } from '../../../../src/operator/answers.js';
 import { flag, needed, optional } from '../../../shared/options.js';
 
-/** An election, and the time that the old leader gives it. */
+/** Covers an election, and the time that the old leader waits for it. */
 const TRANSFER_DEADLINE_MS = 15_000;
 
 const renewIssuing = command(
@@ -119,7 +119,7 @@ function promote(cli: Argv<GlobalFlags>, session: Session): void {
 const nodeName = needed('name of the member');
 const memberFile = needed('member.yaml of taactl ca issue --role node');
 
-/** The order cannot be changed, and at a mistyped address nobody would find the node. */
+/** Validates the address early: the order cannot be changed, and a node at a mistyped address would never be found. */
 const withAddress = <T>(cli: Argv<T>) =>
   cli
     .option('address', needed('host:port of its peers listener, as the other nodes reach it'))
@@ -175,7 +175,7 @@ async function submit(
   });
 }
 
-/** No other change of the members is accepted before this one is in force, so a node that is lost meanwhile must be removed. */
+/** No other membership change is accepted until this one is in force, so a node that is lost meanwhile must be removed. */
 function nextOf(act: MembershipOrder): string {
   const next = 'taactl node list shows when it is in force';
   return act.command === 'promoteNode'
@@ -253,7 +253,10 @@ function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
   );
 }
 
-/** Refuses what the leader would only answer after a timeout, with LEADERSHIP_NOT_TAKEN. @throws CliError */
+/**
+ * Refuses at once what the leader would refuse only after a timeout, with LEADERSHIP_NOT_TAKEN.
+ * @throws CliError
+ */
 function refuseTransfer(answers: readonly StatusAnswer[], successor: string | null): void {
   const view = bestView(answers);
   if (view === undefined) return;

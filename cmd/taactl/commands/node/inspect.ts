@@ -1,4 +1,4 @@
-/** `taactl node inspect --dir DIR`: what a node's data directory holds, offline, part by part; nothing is changed. */
+/** `taactl node inspect --dir DIR`: shows each part of a node's data directory, offline and read-only. */
 
 import type { Argv } from 'yargs';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -88,7 +88,7 @@ function show(flags: GlobalFlags, session: Session, path: string, found: Inspect
   if (findings.length > 0) session.exitCode = exitCodes.verificationFailed;
 }
 
-/** These fields, in this order. Numbers become decimal strings, whatever their size, and bytes become hex. */
+/** Picks these fields, in this order. All numbers become decimal strings, and bytes become hex. */
 function picked<T extends object>(value: T | null, ...keys: readonly (keyof T & string)[]): Json {
   if (value === null) return null;
   const shown = (field: unknown): Json =>

@@ -51,11 +51,11 @@ type MemberSeen = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matc
   readonly recentlyActive: boolean | null;
   readonly matchIndex: string | null;
   readonly suspect: boolean | null;
-  /** Entries that it has not made durable yet. */
+  /** The number of entries that the member has not made durable yet. */
   readonly lag: string | null;
 };
 
-/** Only the leader knows how far the others are. A damaged log is also reported by the node itself. */
+/** Only the leader knows the progress of the others. A damaged log is also reported by the node itself. */
 export function membersSeen(
   view: GetStatusResponse__Output,
   answers: readonly StatusAnswer[],

@@ -1,8 +1,8 @@
-/** Addresses of contacts, from the way people type and paste them. */
+/** Normalises contact addresses as people type or paste them. */
 
 import { domainToASCII } from 'node:url';
 
-/** Full-width characters become ASCII, and a domain of another script is written as DNS has it. */
+/** Full-width characters become ASCII, and an internationalised domain becomes Punycode. */
 export function emailOf(text: string): string {
   const plain = text.normalize('NFKC').trim();
   const at = plain.lastIndexOf('@');

@@ -1,4 +1,4 @@
-/** What `taactl subscriber show` says of deliveries: what waits and why, and what has never arrived. */
+/** The delivery status in `taactl subscriber show`: which notices are queued and why, and which never arrived. */
 
 import type { Contact } from '../../../../src/authority/subscribers/details.js';
 import { word } from '../../../../src/compliance/core/finding.js';
@@ -13,7 +13,7 @@ export type ContactState = Readonly<Record<keyof Contact, string>> & {
   readonly last: Result | null;
 };
 
-/** `isWaiting`: it is still owed to a contact. `canResend`: it is still within the 30 days in which `--again` reaches it. */
+/** `isWaiting`: the notice is still queued for a contact. `canResend`: it is within the 30 days that `--again` reaches. */
 export type Undelivered = Result & Readonly<Record<'isWaiting' | 'canResend', boolean>>;
 
 export const contactStates = (
@@ -28,7 +28,7 @@ export const contactStates = (
     return { way, address, waiting: waitingAt(i), last };
   });
 
-/** Null if the node is too old to say. */
+/** Null if the node's program is too old to report deliveries. */
 export const undeliveredNotices = (
   { notices, deliveries }: ListNoticesResponse__Output,
   contacts: readonly ContactState[],
@@ -68,7 +68,10 @@ function undeliveredText({ notice, outcome, reply, isWaiting, canResend }: Undel
   return `notice ${notice}: refused (${reply})${state}`;
 }
 
-/** The flags replace all contacts, so those that work are repeated. None are needed once the address has been corrected. */
+/**
+ * The contact flags for a resend command. They replace all contacts, so working ones are repeated. None are needed once the address has
+ * been corrected.
+ */
 function newContacts(contacts: readonly ContactState[]): string {
   if (contacts.length === 0) return ' --email ADDRESS';
   const isRefusing = ({ last }: ContactState): boolean => last?.outcome === 'refused';
@@ -78,7 +81,7 @@ function newContacts(contacts: readonly ContactState[]): string {
     .join('');
 }
 
-/** @param isOfSubscriber the reader cannot give orders */
+/** @param isOfSubscriber true if the reader is a subscriber's person, who cannot give orders */
 export function undeliveredFields(
   {
     subscriber,

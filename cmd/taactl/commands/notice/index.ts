@@ -1,4 +1,4 @@
-/** `taactl notice …`: what subscribers are told, and by whom: most of it the cluster tells by itself. */
+/** `taactl notice …`: the messages to subscribers. The cluster sends most of them by itself. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { noticeKinds } from '../../../../src/authority/subscribers/notice-kinds.js';
@@ -34,7 +34,7 @@ const list = command(
       const count = wholeNumber('--count', flags.count, 1, 1_000);
       const { value } = await connection.call('ListNotices', { subscriber: flags.subscriber ?? '', count });
       const notices: { notice: string; topic: string; subject: string; subscribers: string[] }[] = [];
-      // One after the other: a node limits how much it is asked at once.
+      // The calls are sequential, because a node limits concurrent requests.
       for (const { notice, subscribers } of value.notices) {
         const { topic, subject } = (await connection.call('GetNotice', { notice })).value;
         notices.push({ notice, topic, subject, subscribers });
@@ -193,7 +193,10 @@ const setText = command(
   },
 );
 
-/** Now, and not when the first message is due. @throws CliError usage */
+/**
+ * Checks the template now, instead of when the first message is due.
+ * @throws CliError usage
+ */
 function requireTemplate(file: string, read: () => unknown): void {
   try {
     read();

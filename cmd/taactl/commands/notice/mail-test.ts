@@ -26,7 +26,7 @@ export function mailTestRows(
     if (answer === undefined || 'error' in answer)
       return { node, result: 'not tested', ...nothing, problem: whyNotTested(answer?.error) };
     const { value } = answer;
-    // A witness leads only until another node can take over.
+    // A witness needs no mail server, because it leads only until another node can take over.
     const isWitness = members.some((member) => member.node === node && member.kind === 'witness');
     if (isWitness && value.server === '') return { node, result: 'not needed', ...nothing };
     return { node, result: value.problem === '' ? 'accepted' : 'failed', ...value };

@@ -1,6 +1,6 @@
 /**
- * `taactl person …`: who may order what. Appointments are orders like any other: signed by the person at the keyboard, judged
- * at apply on every node, on record for good.
+ * `taactl person …`: manages who may give which orders. An appointment is an ordinary order: signed by the caller, checked by every node
+ * when it is applied, and recorded permanently.
  */
 
 import type { Argv } from 'yargs';

@@ -44,7 +44,7 @@ const show = command(
             `signatures: ${orders}`,
             signaturesText(signatures, roles),
           ]),
-          // A node of an earlier release does not say it.
+          // A node of an earlier release does not send this field.
           ...(value.reportDay === 0
             ? []
             : [['monthly reports', `on day ${value.reportDay} of the next month`] as const]),
@@ -101,7 +101,10 @@ const lengths = ['taaAlarm', 'taaStop', 'suspensionNotice', 'terminationNotice']
 const classes = ['permits', 'routine'];
 const texts = ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'];
 
-/** Lengths are written as in flags: 500ms. @throws CliError usage for an unknown key or a value that cannot be */
+/**
+ * Reads a policy file. Durations are written as in flags, such as 500ms.
+ * @throws CliError usage for an unknown key or an invalid value
+ */
 export async function policyIn(file: string): Promise<CborObject> {
   const { readYamlMap } = await import('../../../../src/operator/genesis-making.js');
   const map = readYamlMap(file);
@@ -146,7 +149,8 @@ function drillDaysIn(file: string, value: unknown): CborObject {
 }
 
 /**
- * By class of orders: how many must sign, `permits: 2`, or also in which roles people approve, `permits: {signatures: 2, roles: [admin]}`.
+ * Parses, for each class of orders, how many must sign (`permits: 2`) and optionally which roles approve (`permits: {signatures: 2, roles:
+ * [admin]}`).
  * @throws CliError usage
  */
 function approvalsIn(file: string, value: unknown): CborObject {
@@ -163,7 +167,10 @@ function approvalsIn(file: string, value: unknown): CborObject {
   );
 }
 
-/** YAML takes 1.2 for a number. @throws CliError usage */
+/**
+ * Requires a string, because YAML reads an unquoted 1.2 as a number.
+ * @throws CliError usage
+ */
 function textOf(file: string, key: string, value: unknown): string {
   if (typeof value === 'string') return value;
   throw usageError(`${file}: ${key} must be a text; put it in quotes: ${key}: "${String(value)}"`);

@@ -1,4 +1,4 @@
-/** `taactl practice …`: the TAA policy (運用規程), which a TAA writes, publishes, and keeps true. `taactl policy` is what nodes enforce. */
+/** `taactl practice …`: writes and publishes the TAA policy (運用規程), the practice statement. `taactl policy` is what nodes enforce. */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -179,8 +179,8 @@ const diff = command(
 );
 
 /**
- * A file there that is the page of some version is kept or replaced, so that a directory that is being served can be brought up to date.
- * Any other file is somebody's work, and is not overwritten.
+ * An existing file is kept or replaced if it is the page of some version, so that a directory that is being served can be updated. No other
+ * file is overwritten.
  */
 async function writePages(
   to: string,

@@ -1,4 +1,4 @@
-/** `taactl practice publish`: a new version of the TAA policy, as a step of its entry in the register. */
+/** `taactl practice publish`: records a new version of the TAA policy as a change of its entry in the register. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
@@ -39,7 +39,10 @@ export interface PublishFlags {
 const JST_MS = 9 * 3_600_000;
 const todayInJapan = (): number => Math.floor((Date.now() + JST_MS) / 86_400_000);
 
-/** What the texts would become now. @throws CliError usage */
+/**
+ * The version that publishing these texts now would create.
+ * @throws CliError usage
+ */
 export function versionOf(
   flags: PublishFlags,
   written: readonly Written[],
@@ -83,7 +86,7 @@ export async function publication(
     flags.responsible === undefined
       ? entry
       : responsibleAs(flags.responsible, await surroundingOf(connected));
-  // The oldest leave the list of the entry; the versions after them still name them.
+  // The oldest files drop out of the entry's list; later versions still refer to them.
   const kept = entry === null ? [] : keptDocuments(entry);
   const files = [
     { hash: document.hash, name: `version-${version.number}.cbor` },

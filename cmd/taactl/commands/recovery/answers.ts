@@ -1,4 +1,4 @@
-/** How reports show a recovery: the boundary between two incarnations of the cluster. */
+/** Formats a recovery, the boundary between two incarnations of the cluster, as JSON and as text. */
 
 import type { RecoveredBoundary } from '../../../../src/verify/members/membership-chain.js';
 

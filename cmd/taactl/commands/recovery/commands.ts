@@ -1,4 +1,4 @@
-/** `taactl recovery review` and `release`: from a recovered cluster that holds every device back to service. */
+/** `taactl recovery review` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
 import { theDevice } from '../../../../src/operator/device-lookup.js';
 import { command, reason, withDryRun } from '../../cli/options.js';

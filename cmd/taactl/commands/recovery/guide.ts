@@ -1,4 +1,4 @@
-/** The questions that lead a person from the findings to the release of the devices. An input that ends, ends them without a release. */
+/** The interactive dialogue that leads from the findings to the release of the devices. If the input ends early, nothing is released. */
 
 import { createInterface } from 'node:readline';
 import type { Order } from '../../../../src/authority/orders/index.js';
@@ -31,7 +31,7 @@ export class Guide {
   readonly #lines;
   readonly #answers: AsyncIterator<string, undefined>;
 
-  /** @param look asks the cluster again */
+  /** @param refresh fetches the findings from the cluster again */
   constructor(connected: Connected, session: Session, look: () => Promise<Findings>) {
     this.#connected = connected;
     this.#session = session;
@@ -111,7 +111,7 @@ export class Guide {
       throw notConfirmed('people and keys were not confirmed');
   }
 
-  /** Null: all. */
+  /** Resolves to null for all devices. */
   #chosen(findings: Findings): Promise<readonly DeviceFindings[] | null> {
     this.#say('\nStep 4 of 4: release\nA device that is stopped stays stopped.\n');
     return this.#ask(
@@ -133,7 +133,7 @@ export class Guide {
     });
   }
 
-  /** Asks until `read` takes the answer. */
+  /** Repeats the question until `read` accepts the answer. */
   async #ask<T>(question: string, read: (answer: string) => T): Promise<T> {
     for (;;) {
       this.#say(`${question} `);

@@ -1,7 +1,7 @@
 /**
- * `taactl recovery …`: the file with which a cluster continues after its majority was lost for good. An administrator orders it,
- * members' log keys sign it, each where the key is kept, and `taad recover` carries it out. No running node is needed.
- * What follows once the node runs again is in ./commands/recovery.
+ * `taactl recovery …`: makes the file with which a cluster continues after its majority was lost for good. An administrator orders it,
+ * members' log keys sign it wherever they are kept, and `taad recover` carries it out. No running node is needed. The steps after the node
+ * runs again are in ./commands.ts.
  */
 
 import { fileKinds, readNamedFile, readNamedText } from '../../../../src/files/named-file.js';
@@ -22,7 +22,7 @@ import { command, group, reason } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { needed, optional } from '../../../shared/options.js';
 
-/** Mode of the recovery file: together with the survivor's log key, it could publish a second history that verifies. */
+/** The recovery file is private: together with the survivor's log key, it could publish a second history that verifies. */
 const PRIVATE = 0o600;
 
 const order = command(
@@ -93,7 +93,7 @@ const show = command(
   (flags, session) => tell(session, flags, flags.file),
 );
 
-/** @throws CliError usage for a file that is none */
+/** @throws CliError usage if the file is not a recovery file */
 function recoveryIn(file: string): Recovery {
   try {
     return decodeRecovery(new Uint8Array(readNamedFile(file, fileKinds.recovery)));

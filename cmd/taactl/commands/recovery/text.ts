@@ -1,4 +1,4 @@
-/** The findings about a recovery, for people and as JSON. */
+/** Formats the findings about a recovery as text and as JSON. */
 
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -12,7 +12,7 @@ import {
 import { utc } from '../../../../src/operator/time-text.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 
-/** As `taactl key compromise` takes it. */
+/** A prefix of the fingerprint, which `taactl key compromise` accepts. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
 
 export function findingsJson({ recovery, people, devices, ...rest }: Findings): Json {
@@ -127,7 +127,7 @@ export const devicesText = ({ devices }: Findings): string =>
 
 const quoted = (path: string): string => `'${path.replaceAll("'", `'\\''`)}'`;
 
-/** For somebody who is not asked in a terminal. */
+/** The steps as commands, for a review that is not interactive. */
 export function stepsText(findings: Findings, receipts: readonly string[]): string {
   const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(quoted).join(' ')}`;
   const { devices, confirmation } = findings;

@@ -1,4 +1,4 @@
-/** What people say of an entry on the command line, and what an order makes of it: days, documents, texts. */
+/** The command-line options of an entry, and their conversion to the days, documents and texts of an order. */
 
 import { basename } from 'node:path';
 import { equalBytes } from '../../../../src/base/bytes.js';
@@ -81,7 +81,7 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
   };
 }
 
-/** Makes documents of bytes, for this person. */
+/** Returns a function that turns bytes into a document, salted with the caller's key. */
 export async function documentMaker(
   given: GlobalFlags,
   session: Session,
@@ -100,7 +100,7 @@ export function readDocument(path: string, make: (bytes: Uint8Array) => Document
   if (size === 0) throw usageError(`${path} is empty; name another file`);
   const readAgain = (): Document => {
     const document = read();
-    // Somebody may be saving it: half of the old and half of the new would be on record for good.
+    // Somebody may be saving the file, and a mix of old and new contents would be on record for good.
     if (equalBytes(document.hash, hash)) return document;
     throw new CliError(
       exitCodes.failed,

@@ -1,4 +1,4 @@
-/** `taactl register import LIST`: many entries from one list, in one order: all of them, or a message with the line. */
+/** `taactl register import LIST`: opens all entries of a list in one order, or none, with an error that names the line. */
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -33,7 +33,7 @@ import {
 } from '../../../../src/operator/register/entry-documents.js';
 import { flag, needed } from '../../../shared/options.js';
 
-/** What an order has beside its fields, at most: the id of the cluster, for example. Bytes. */
+/** The most bytes that an order needs beside its fields, for example for the cluster id. */
 const ENVELOPE = 384;
 
 interface ReadyEntry {
@@ -43,7 +43,7 @@ interface ReadyEntry {
   readonly files: readonly DocumentFile[];
 }
 
-/** A list from Windows has `\` between folders, and files from a Mac have ガ as two characters. */
+/** Tries several spellings: a list from Windows has `\` between folders, and file names from macOS have ガ as two characters. */
 function pathFrom(folder: string, written: string): string {
   const spellings = [written, written.replaceAll('\\', '/')].flatMap((path) => [
     path,
@@ -113,7 +113,7 @@ function placed(
   };
 }
 
-/** All that a list says of an entry; the hash of its texts stands for title, note and names. */
+/** A key for finding duplicates, made of all that a list says of an entry. The hash of the texts covers title, note and names. */
 const identityOf = (
   kind: string,
   { sites, subscribers, from, until, documents, texts }: Partial<EntryFields>,
@@ -130,7 +130,10 @@ const identityOf = (
     ]),
   );
 
-/** Whoever did not see the answer imports the list again. @throws CliError usage */
+/**
+ * Rejects entries that are already open: somebody who missed the response may import the list again.
+ * @throws CliError usage
+ */
 function requireNew(
   file: string,
   listed: readonly { readonly line: number; readonly entry: NewEntry }[],
@@ -148,7 +151,10 @@ function requireNew(
     throw usageError(`${file} is partly in the register already: ${there.join(', ')}; take these lines out`);
 }
 
-/** One order holds them all, and its length has a limit. @throws CliError usage */
+/**
+ * All entries go into one order, whose length is limited.
+ * @throws CliError usage
+ */
 function requireShort(file: string, entries: readonly NewEntry[]): void {
   const { length } = encode(openEntry.write({ entries }));
   if (length > MAX_STATEMENT - ENVELOPE)

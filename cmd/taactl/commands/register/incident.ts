@@ -1,4 +1,4 @@
-/** `taactl register incident`: what the log knows of an incident. Its timeline, and the certificates that it puts in doubt. */
+/** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
 import type { RecordType } from '../../../../src/authority/records.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
@@ -23,10 +23,10 @@ import {
   devicesOf,
   periodOf,
 } from '../../../../src/procedures/incident.js';
-/** Of each type. A flood is told as one, and `taactl audit tail` has the rest. */
+/** The most records shown of each type. The output says where it was cut, and `taactl audit tail` has the rest. */
 const MOST = 100;
 
-/** Everything but the routine of audits, sessions and comparisons. */
+/** All record types but the routine ones of audits, sessions and comparisons. */
 const eventful: readonly RecordType[] = [
   ...([
     'incident',

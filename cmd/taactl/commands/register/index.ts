@@ -1,6 +1,4 @@
-/**
- * `taactl register …`: what a TAA must be able to show beside its measurements. Each step is an order, signed by whoever takes it.
- */
+/** `taactl register …`: what a TAA must be able to show beside its measurements. Each change of an entry is a signed order. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -56,7 +54,7 @@ function kindOf(text: string): EntryKind {
   return kind;
 }
 
-// ---- looking -------------------------------------------------------------------------------------------------------
+// ---- queries -------------------------------------------------------------------------------------------------------
 
 const kinds = command(
   'kinds',
@@ -247,7 +245,10 @@ async function namesIn(
   return { named, people: who?.people };
 }
 
-/** Says what the table of the criteria will make of these fields. @throws CliError usage */
+/**
+ * Checks the dates against the rules that the compliance table will apply.
+ * @throws CliError usage
+ */
 function checkDays(session: Session, entry: Pick<Entry, 'kind' | 'from' | 'until'>, flags: EntryFlags): void {
   const { kind, from, until } = entry;
   const { days } = entryKinds[kind];

@@ -1,4 +1,4 @@
-/** `taactl report …`: the monthly reports of subscribers, as the log says them. */
+/** `taactl report …`: the subscribers' monthly reports, which are derived from the log. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
@@ -48,7 +48,7 @@ const number = { type: 'number', describe: 'number of the report; default: the n
 
 /** @throws CliError usage */
 function monthOf(text: string): Month {
-  // As people and their input methods type it.
+  // Accept full-width digits, and forms such as 2026/1.
   const written = text
     .normalize('NFKC')
     .trim()
@@ -202,7 +202,7 @@ const anotherFile = (file: string | undefined, onRecord: Uint8Array): CliError =
     `${file ?? ''} is not the report on record, whose SHA-256 is ${hexOf(onRecord)}; taactl report get --format cbor writes that one`,
   );
 
-/** A subscriber may not read the log, so a node gives the report with its receipt, and the receipt is verified. */
+/** A subscriber may not read the log, so this fetches the report with its receipt and verifies the receipt. */
 const verifyAsSubscriber = (
   flags: GlobalFlags & { readonly file?: string | undefined },
   session: Session,
@@ -227,7 +227,7 @@ const signedFields = (signed: VerifiedReport) => ({
   confirmedBy: signed.confirmedBy,
 });
 
-/** A report that was corrected is still genuine, but whoever verifies it must learn that it no longer holds. */
+/** A corrected report is still genuine, but the verifier must be told that it is no longer valid. */
 const replacedBy = (report: { readonly number: number }, newest: { readonly number: number } | undefined) =>
   newest === undefined || newest.number <= report.number
     ? {}

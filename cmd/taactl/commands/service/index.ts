@@ -1,4 +1,4 @@
-/** `taactl service …`: interruptions of the service, and its end. Subscribers are told by the cluster itself. */
+/** `taactl service …`: interrupts or terminates the service. The cluster notifies the subscribers by itself. */
 
 import type { Argv } from 'yargs';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';

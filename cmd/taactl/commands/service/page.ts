@@ -1,4 +1,4 @@
-/** `taactl service page`: the status for everybody, as signed files for any web server. */
+/** `taactl service page`: writes the public status as signed files for any web server. */
 
 import { join } from 'node:path';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
@@ -35,7 +35,7 @@ export const pageCommand = command(
     const file = required(resolveFlags(flags, session), 'genesis', 'visitors verify the signature with it');
     const trusted = readGenesisFile(file);
     await withConnection(flags, session, async ({ connection, credentials }) => {
-      // Before the nodes are asked: what they say is at least this new.
+      // Take the time before asking the nodes, so that their answers are at least this new.
       const made = Math.floor(Date.now() / 1000);
       const heard = await hear(connection);
       const status = { genesis: hexOf(trusted.hash), made, stale: made + fresh, ...publicStatusOf(heard) };
@@ -62,9 +62,9 @@ export const pageCommand = command(
 );
 
 /**
- * That no node answers is a status, too, and the one that people look for.
- * @throws RpcError if the caller is turned away, which says nothing about the service
- * @throws CliError usage if a member cannot be asked, and so would be shown as silent
+ * If no node answers, that is a valid status too, and the one that visitors most want to see.
+ * @throws RpcError if the caller is rejected, which says nothing about the service
+ * @throws CliError usage if a member is not among the endpoints, and so would be shown as silent
  */
 async function hear(connection: Connection): Promise<Heard> {
   const answers = await connection.callAll('GetStatus', {});
@@ -84,7 +84,7 @@ async function hear(connection: Connection): Promise<Heard> {
   return { members, views, ...(await connection.call('ListInterruptions', {})).value };
 }
 
-/** Each is whole at every moment, and readable for the account of a web server. */
+/** Replaces each file atomically, and makes it readable for a web server's account. */
 async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   const { mkdir } = await import('node:fs/promises');
   const { writeFileAtomically } = await import('../../../../src/files/atomic-file.js');

@@ -17,7 +17,7 @@ import {
   leads,
 } from '../../../../src/operator/answers.js';
 
-/** Why the leader's answer is missing, and what to do; null if this is its view, or nobody leads. */
+/** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
 export function unseenLeader(
   view: GetStatusResponse__Output,
   answers: readonly StatusAnswer[],
@@ -137,7 +137,7 @@ export function statusTable(
   return [head, table, ...(below.length === 0 ? [] : [`${below.join('\n')}\n`])].join('\n');
 }
 
-/** Otherwise nobody would notice that a member is down which is not among the endpoints. */
+/** Lists the members that are not among the endpoints, whose failure would otherwise go unnoticed. */
 const notAsked = (
   { nodes }: GetStatusResponse__Output,
   answers: readonly StatusAnswer[],

@@ -1,4 +1,4 @@
-/** `taactl subscriber …`: whom the time authority tells what concerns their devices, and how. */
+/** `taactl subscriber …`: the names and contacts with which the TAA notifies subscribers about their devices. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import {
@@ -30,12 +30,12 @@ import { flag, needed, optional } from '../../../shared/options.js';
 
 const subscriberId = needed('opaque id of the subscriber, as its devices are registered with it');
 
-/** So many notices are looked at to find what has not arrived. */
+/** How many notices are searched for undelivered ones. */
 const LOOKED_AT = 1_000;
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
-/** Null: it has none. */
+/** Null if the subscriber has no details. */
 async function detailsOf({ connection }: Connected, hash: Uint8Array): Promise<SubscriberDetails | null> {
   if (hash.length === 0) return null;
   const { value } = await connection.call('GetBody', { hash });
@@ -106,8 +106,9 @@ const set = command(
 );
 
 /**
- * The order settles every notice before this leaf, without a record of that. So the leaf must not lie beyond the log, which would silence
- * the contacts, nor after a notice that still waits. @throws CliError usage
+ * The leaf from which notices are sent again. The order marks every earlier notice as settled, without a record. So the leaf must lie
+ * neither beyond the log, which would silence the contacts, nor after a notice that is still queued.
+ * @throws CliError usage
  */
 async function resendFrom(
   { connection }: Connected,
@@ -126,7 +127,7 @@ async function resendFrom(
   return isSkipping || notices.length === LOOKED_AT ? settled : again;
 }
 
-/** The cluster judges them again, and outside of a laboratory takes only https. */
+/** The cluster checks the contacts again, and accepts only https outside a laboratory. */
 function requireContacts(contacts: readonly Contact[]): void {
   if (contacts.length > MAX_CONTACTS) throw usageError(`a subscriber has at most ${MAX_CONTACTS} contacts`);
   for (const contact of contacts) {

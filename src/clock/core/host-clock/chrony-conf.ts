@@ -1,6 +1,6 @@
 /**
- * Parses the lines of a chrony configuration that say how chronyd may move the host's clock: how fast it slews it, which slews the
- * monotonic clock as well, with which time is measured here; and what it does at a leap second. Total: other lines are skipped.
+ * Parses the chrony directives that say how chronyd may move the host's clock: its maximum slew rate, which also affects the monotonic
+ * clock that we measure with, and its leap-second mode. Never throws: other lines are skipped.
  */
 
 import { tuning } from '../profile.js';
@@ -11,17 +11,17 @@ export const DEFAULT_MAX_SLEW_PPM = 83_333.333;
 export const leapSecondModes = ['system', 'step', 'slew', 'ignore'] as const;
 export type LeapSecondMode = (typeof leapSecondModes)[number];
 
-/** As chronyd reads a number: up to the first character that belongs to none, so that "500ppm" is 500. */
+/** Reads a number as chronyd does, ignoring trailing characters: "500ppm" is 500. */
 const leadingNumber = (text: string): number =>
   Number(/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?/i.exec(text)?.[0] ?? NaN);
 
-/** In the order of the lines, which matters: the last `maxslewrate` counts, and included files are read in place. */
+/** A relevant directive. Order matters: the last `maxslewrate` counts, and included files are read in place. */
 export type ChronyLine =
   | { readonly kind: 'maxslewrate'; readonly ppm: number }
   | { readonly kind: 'leapsecmode'; readonly mode: LeapSecondMode }
-  /** A path, or a pattern of several. */
+  /** A path or a glob pattern. */
   | { readonly kind: 'include'; readonly pattern: string }
-  /** Folders whose `*.conf` files are read. Those of a `sourcedir` name servers and nothing else. */
+  /** Folders whose `*.conf` files are read. `sourcedir` is ignored, because its files only name servers. */
   | { readonly kind: 'confdir'; readonly folders: readonly string[] };
 
 function parseLine(line: string): readonly ChronyLine[] {

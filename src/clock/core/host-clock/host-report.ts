@@ -25,13 +25,13 @@ export interface HostReport {
   readonly tracking: ChronydTracking;
   /** The source that chronyd has selected; null if it has none. */
   readonly selected: ChronydSource | null;
-  /** Sources that it combines with the selected one. */
+  /** Sources that chronyd combines with the selected one. */
   readonly combined: readonly ChronydSource[];
   /** Host's wall clock − monotonic clock, nanoseconds: known to lie in [lo, hi]. */
   readonly wallMinusMono: { readonly lo: bigint; readonly hi: bigint };
 }
 
-/** All tests, in the order in which the first failure is named. */
+/** All tests. The first one in this order that fails is reported. */
 export const hostTests = [
   'hostInWindow',
   ...standingTests,
@@ -51,7 +51,7 @@ export type HostJudgement =
       readonly verdict: HostVerdict;
       readonly sample: Sample;
       readonly role: SourceRole;
-      /** What chronyd follows, for people: an address, or the letters of a reference clock. */
+      /** The source that chronyd follows, for messages: an address, or the refid of a reference clock. */
       readonly follows: string;
     }
   | { readonly kind: 'rejected'; readonly verdict: HostVerdict; readonly failed: HostTest };
@@ -67,8 +67,8 @@ export interface HostLimits {
 /** Before its first update a restarted chronyd reports 1 s of delay and 1 s of dispersion (as in ClockBound). */
 const RESTART_DEFAULT_S = 1;
 /**
- * Root delay of a reference clock whose configuration states no `delay`. Its own error, such as that of its cable, is in no other
- * number of the report. Slightly above the 1 ns of chrony's manual, for the resolution of its numbers.
+ * Root delay of a reference clock configured without `delay`. The report then omits that clock's own error, such as its cable delay. The
+ * value is slightly above the 1 ns of chrony's manual, to allow for rounding.
  */
 const NO_DELAY_STATED_S = 1.01e-9;
 
@@ -81,7 +81,10 @@ function nsUp(seconds: number): bigint {
 
 const nameOf = (source: ChronydSource | null): string | null => source?.refid ?? source?.address ?? null;
 
-/** What chronyd follows, and whether all of it is UTC(NICT). Of the combined sources the first that is not is named. */
+/**
+ * Names the source that chronyd follows. The role is `reference` only if it and all combined sources give UTC(NICT); otherwise the first
+ * combined source that does not is named too.
+ */
 function followedBy(
   { selected, combined, tracking }: HostReport,
   references: readonly string[],
@@ -108,7 +111,7 @@ export function judgeHostReport(report: HostReport, limits: HostLimits): HostJud
     hostInWindow: m4 >= m1 && m4 - m1 <= profile.windowNs,
     ...judgeStanding(view),
     hostErrorStated: selected?.mode !== 'referenceClock' || tracking.rootDelay > NO_DELAY_STATED_S,
-    // A server in local mode has the stratum that says so.
+    // A server in local mode is recognised by its high stratum.
     hostStratumAllowed: role === 'monitor' || selected === null || selected.stratum <= profile.maxStratum,
     hostDistanceSane:
       tracking.rootDelay >= 0 &&
@@ -133,7 +136,8 @@ function sampleOf(report: HostReport, admitted: bigint, table: LeapTable): Sampl
   const { m1, m4, tracking, wallMinusMono } = report;
   const correction = nsNear(tracking.correction);
   const rounding = nsUp(tracking.correction) - (correction < 0n ? -correction : correction) + 2n;
-  // chronyd's path to its own reference may be asymmetric by up to half of this: unknown but constant, as in any exchange.
+  // chronyd's path to its reference may be asymmetric by up to half of this delay. As in any exchange, the asymmetry is unknown but
+  // constant.
   const delay = nsUp(tracking.rootDelay);
   const error = admitted + tuning.minSampleErrorNs + rounding;
   const middle = (wallMinusMono.lo + wallMinusMono.hi) / 2n + correction;
@@ -145,7 +149,7 @@ function sampleOf(report: HostReport, admitted: bigint, table: LeapTable): Sampl
     lo: wallMinusMono.lo + correction + labels - error,
     hi: wallMinusMono.hi + correction + labels + error,
     theta: middle + labels,
-    // The delay of the query itself does not matter: chronyd reports about the host's clock, and does not read ours.
+    // The query's own delay does not matter, because chronyd reports on the host's clock and does not read ours.
     delay,
     error: error - delay / 2n,
     leapIndicator: tracking.leap,

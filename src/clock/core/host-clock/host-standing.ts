@@ -1,14 +1,13 @@
 /**
- * Whether the host's chronyd follows a time source at the moment. Its own word for that, the leap status, is not enough: a
- * chronyd in `local` or `orphan` mode calls itself synchronised without any source, and any chronyd does long after its last
- * update.
+ * Checks whether the host's chronyd currently follows a time source. Its leap status is not enough: chronyd reports itself as synchronised
+ * in `local` or `orphan` mode without any source, and in any mode long after its last update.
  */
 
 import type { ChronydSource, ChronydTracking } from '../packets/chronyd-packets.js';
 import { isLocalClock } from '../packets/refid-marks.js';
 import { refidText } from '../packets/ntp-packet.js';
 
-/** What chronyd said to one query, and the host's own clock at that moment, POSIX nanoseconds. */
+/** chronyd's reply to one query, and the host's wall clock at that moment in POSIX nanoseconds. */
 export interface HostView {
   readonly tracking: ChronydTracking;
   /** The source that chronyd has selected; null if it has none. */
@@ -16,7 +15,7 @@ export interface HostView {
   readonly wallNs: bigint;
 }
 
-/** In the order in which the first failure is named. */
+/** The first test in this order that fails is reported. */
 export const standingTests = [
   'hostSynchronised',
   'hostFollowsSource',

@@ -1,10 +1,9 @@
 /**
- * Tracks the next possible leap second: what was announced, what is decided, what is on record. Owns the leap table that labels
- * are made with.
+ * Tracks the next possible leap second: what servers announced, what is decided and what has been recorded. Owns the leap table that
+ * converts between TAI and UTC.
  *
- * Invariant: around a midnight about which there is doubt the state is `doubtful`. It begins an hour before, and ends when a
- * later sample of the reference in the same epoch shows that the table was right, or when a new table, an entry or a release
- * settles the doubt.
+ * Invariant: the state is `doubtful` from an hour before a midnight in doubt. It ends when a later reference sample in the same epoch shows
+ * that the table was right, or when a new table, an operator's entry or a release settles the doubt.
  */
 
 import {
@@ -39,7 +38,7 @@ import {
 } from '../../../time/leap-votes.js';
 import { tuning } from '../profile.js';
 
-/** A finding of `look` that becomes a record. */
+/** A result of `collectFindings`, which becomes a record. */
 export type LeapFinding =
   | Omit<LeapEvent, keyof EventTime>
   | {
@@ -49,7 +48,7 @@ export type LeapFinding =
       readonly detail: string;
     };
 
-/** A doubt as it is kept over a restart: its midnight, and the list and entry that were known then. */
+/** A doubt as it is persisted: its midnight, and the list and operator's entry that were known at the time. */
 export interface LeapDoubt {
   readonly midnightPosix: bigint;
   readonly why: LeapDoubtReason;
@@ -77,15 +76,15 @@ export class LeapKeeper {
   /** Leap indicators of voting sources, as received on the last day before `#announcedFor`. */
   readonly #announced = new Map<string, number>();
   #announcedFor: bigint | null = null;
-  /** The next possible midnight, as of the last call of `look`. */
+  /** The next possible midnight, as of the last call of `collectFindings`. */
   #watched: PassedMidnight | null = null;
   /** A midnight that passed in doubt, and the epoch in which the clock passed it. */
   #unsettled: PassedMidnight | null = null;
   /** The earliest midnight that an earlier run left in doubt, or that passed while no run served time. */
   #remembered: LeapDoubt | null;
-  /** Earlier runs have checked the midnights up to here; null once those that passed since have been checked. */
+  /** Earlier runs have checked all midnights up to this instant. Null once the later ones have been checked too. */
   #leftPosix: bigint | null;
-  /** When this run began to serve time, or began again after it had missed a midnight. It checks all midnights from then on. */
+  /** When this run began to serve time, or resumed after a missed midnight. The run checks all later midnights itself. */
   #arrivedPosix = 0n;
   #rememberedTold = false;
   /** UTC day of the last daily check, days since 1970. */
@@ -109,7 +108,7 @@ export class LeapKeeper {
     this.#leftPosix = doubt?.midnightPosix ?? this.#posixOf(servedUntil);
   }
 
-  /** The table that labels are made with. */
+  /** The leap table that converts between TAI and UTC. */
   get table(): LeapTable {
     return this.#table;
   }
@@ -130,7 +129,7 @@ export class LeapKeeper {
     if (passed !== null && this.#about(passed.posix).decision.kind === 'decided') this.#unsettled = null;
   }
 
-  /** An operator has confirmed that the reference's labels agree with the table. */
+  /** An operator has confirmed that the reference's UTC agrees with the table. */
   release(): void {
     this.#unsettled = null;
     this.#remembered = null;
@@ -143,7 +142,7 @@ export class LeapKeeper {
   doubtAt(tai: TaiNs): LeapDoubt | null {
     if (this.#unsettled !== null) return this.#doubtAbout(this.#unsettled.posix, 'contradiction');
     if (this.#remembered !== null) return this.#remembered;
-    // A midnight that passed since the last call of `look`: the next run must not assume that this one has checked it.
+    // A midnight may have passed since the last call of `collectFindings`. The next run must not assume that it was checked.
     const watched = this.#watched?.posix ?? null;
     if (watched !== null && tai >= this.#instantOf(watched)) {
       const { decision } = this.#about(watched);
@@ -172,7 +171,7 @@ export class LeapKeeper {
     this.#announced.set(source, indicator);
   }
 
-  /** A sample of the reference at `tai` was accepted, so its label agrees with the table. */
+  /** A reference sample at `tai` was accepted, so the reference's UTC agrees with the table. */
   confirmed(tai: TaiNs, epoch: number): void {
     const passed = this.#unsettled;
     if (passed === null || passed.epoch !== epoch) return;
@@ -188,7 +187,7 @@ export class LeapKeeper {
     const { midnight, decision } = this.coming(tai);
     const isDoubted = decision.kind === 'doubt';
     if (isDoubted && midnight - tai <= tuning.leapDoubtNs) return 'doubtful';
-    // Before `infoStale`: right after a leap second that was entered by hand, the end of the next month is already in doubt.
+    // This check precedes `infoStale`, because right after a manually entered leap second the next month's end is already in doubt.
     if (inLeapGuard(this.#table, tai) !== null) return 'inProgress';
     if (isDoubted) return 'infoStale';
     return nextLeap(this.#table, tai) === null ? 'none' : 'announced';
@@ -211,11 +210,11 @@ export class LeapKeeper {
     return this.#remembered !== null && tai >= this.#instantOf(this.#remembered.midnightPosix);
   }
 
-  /** If the node served no time at a midnight about which nothing is known, it cannot tell whether a second was inserted. */
+  /** Finds midnights in doubt that passed while no time was served: the node cannot tell whether a second was inserted there. */
   #lookBack(tai: TaiNs): void {
     const now = this.#posixOf(tai);
     const watched = this.#watched?.posix ?? null;
-    // `look` is not called while no time is served, so several midnights may have passed since the last call.
+    // `collectFindings` is not called while no time is served, so several midnights may have passed since the last call.
     if (watched !== null && nextMonthPosix(watched) <= now) this.#leftPosix = watched;
     if (this.#leftPosix === null) return;
     this.#arrivedPosix = now;
@@ -226,10 +225,7 @@ export class LeapKeeper {
     this.#leftPosix = null;
   }
 
-  /**
-   * The first midnight in doubt after `posix` that passed before this run served time. The list covers all of them up to its
-   * end.
-   */
+  /** The first midnight in doubt after `posix` that passed before this run served time. The search starts at the list's expiry. */
   #missedAfter(posix: bigint): LeapDoubt | null {
     const { expiresPosix } = this.#knowledge.list;
     let midnight = nextMonthPosix(posix > expiresPosix ? posix : expiresPosix);

@@ -1,5 +1,5 @@
 /**
- * Turns the leap-second list, the servers' leap indicators and operators' entries into the votes about a midnight that
+ * Turns the leap-second list, the servers' leap indicators and operators' entries into votes about a midnight, which
  * `src/time/leap-votes.ts` counts.
  *
  * A leap second may come at the end of any UTC month (ITU-R TF.460-6); June and December are only preferred.
@@ -13,7 +13,7 @@ import { tuning } from '../profile.js';
 
 export { nextMonthPosix, nextPossibleLeap } from '../../../time/utc-label.js';
 
-/** What an operator has put on record about one midnight. */
+/** An operator's recorded entry about the leap second at one midnight. */
 export interface OperatorLeap {
   /** The 00:00:00 UTC that follows the possible leap second, POSIX seconds; the first of a month. */
   readonly midnightPosix: bigint;
@@ -61,8 +61,8 @@ export function indicatorVote(announced: readonly number[]): IndicatorVote {
 }
 
 /**
- * The table that labels are made with: the list, and operators' entries for midnights that the list does not cover. An entry
- * that the list contradicts is left out; the contradiction is a doubt, so that nothing is issued.
+ * The leap table in use: the list, plus operators' entries for midnights that the list does not cover. An entry that contradicts the list
+ * is left out; the contradiction raises a doubt, so nothing is issued.
  */
 export function effectiveTable({ list, entries }: LeapKnowledge): LeapTable {
   let table = list;
@@ -76,7 +76,7 @@ export function effectiveTable({ list, entries }: LeapKnowledge): LeapTable {
   return table;
 }
 
-/** Whether a POSIX instant lies within the guard of a leap second of the table: NTP cannot name those instants. */
+/** Whether a POSIX instant lies within the guard interval around a listed leap second, where NTP time stamps are ambiguous. */
 export function nearLeap(table: LeapTable, posixNs: bigint): boolean {
   return table.entries.slice(1).some((entry) => {
     const distance = posixNs - entry.posixSeconds * NS_PER_S;
@@ -84,7 +84,7 @@ export function nearLeap(table: LeapTable, posixNs: bigint): boolean {
   });
 }
 
-/** The leap second of the table within whose guard an instant lies, or null. */
+/** The listed leap second whose guard interval contains `tai`, or null. */
 export function inLeapGuard(table: LeapTable, tai: TaiNs): TaiNs | null {
   const entry = table.entries.slice(1).find(({ sinceTai }) => {
     const distance = tai - sinceTai;
@@ -93,7 +93,7 @@ export function inLeapGuard(table: LeapTable, tai: TaiNs): TaiNs | null {
   return entry?.sinceTai ?? null;
 }
 
-/** Whether a leap second of the table may be being smeared: from a day before it to a day after. */
+/** Whether servers may be smearing a listed leap second: from a day before it to a day after. */
 export function inSmearWindow(table: LeapTable, tai: TaiNs): boolean {
   return table.entries.slice(1).some(({ sinceTai }) => {
     const distance = tai - sinceTai;
@@ -109,16 +109,16 @@ export function leapLately(table: LeapTable, tai: TaiNs): TaiNs | null {
   return passed?.sinceTai ?? null;
 }
 
-/** Whether a leap second that is in no table may be being smeared: from a day before the end of any month to a day after. */
+/** Whether servers may be smearing an unlisted leap second: from a day before the end of any month to a day after. */
 export function nearMonthEnd(posixNs: bigint): boolean {
   const monthEndAfter = (ns: bigint): bigint => nextMonthPosix(ns / NS_PER_S);
   return monthEndAfter(posixNs - tuning.smearWindowNs) !== monthEndAfter(posixNs + tuning.smearWindowNs);
 }
 
 /**
- * A reference that smears pulls the measured rate along with it, slowly enough to stay within the bound for hours. It is
- * recognised because the oscillator seems to change by 11.6 ppm on exactly that day. Three standard errors are subtracted,
- * because a false alarm would quarantine the clock until an operator releases it.
+ * Whether a rate change indicates a smearing reference. A smear shifts the measured rate by 11.6 ppm on exactly that day, slowly enough to
+ * stay within the bound for hours. Three standard errors are subtracted, because a false alarm would quarantine the clock until an operator
+ * releases it.
  */
 export const isSmearRate = (beforePpb: number, nowPpb: number, skewPpb: number): boolean =>
   Math.abs(nowPpb - beforePpb) - 3 * skewPpb > tuning.smearRatePpb;
@@ -128,7 +128,7 @@ export const isSmearRate = (beforePpb: number, nowPpb: number, skewPpb: number):
  */
 export const isFirmRate = (skewPpb: number): boolean => 3 * skewPpb <= tuning.smearRatePpb;
 
-/** `2027-07-01` for the midnight that begins it. */
+/** Formats a midnight as the date that it begins, e.g. `2027-07-01`. */
 export function midnightLabel(midnightPosix: bigint): string {
   const { year, month, day } = civilFromDays(Number(midnightPosix / SECONDS_PER_DAY));
   return [

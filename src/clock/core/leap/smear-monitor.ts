@@ -9,7 +9,7 @@ import type { Bound } from '../bound.js';
 import { inSmearWindow, isFirmRate, isSmearRate, leapLately } from './leap-policy.js';
 import { looksSmeared, type MonitorView } from '../sources/monitors.js';
 
-/** A smear has not got far by the first sample after midnight. */
+/** Tolerance around one second: a smear has barely begun by the first sample after midnight. */
 const NEAR_SECOND_NS = 100n * NS_PER_MS;
 
 export class SmearWatch {
@@ -47,9 +47,9 @@ export class SmearWatch {
   }
 
   /**
-   * Whether a sample that contradicts the clock shows a server that has not taken part in the last leap second: at its first
-   * sample after it, it is a whole second off. Some begin to smear only then. After a disruption the clock would follow it, and
-   * serve its time for hours. An address that was right since then is no such server: it is this clock that has moved.
+   * Whether a contradicting sample comes from a server that skipped the last leap second: its first sample afterwards is a whole second
+   * off. Some servers only begin to smear then, and after a disruption the clock would follow them for hours. If the address has agreed
+   * since the leap second, this clock has moved instead.
    *
    * @param offsetNs served time − sample
    */
@@ -60,12 +60,12 @@ export class SmearWatch {
     return leap !== null && fromSecond <= NEAR_SECOND_NS && (this.#agreed.get(address) ?? leap) <= leap;
   }
 
-  /** A sample of this address has agreed with the clock. */
+  /** Records that a sample of this address agreed with the clock. */
   agreed(address: string, tai: TaiNs): void {
     this.#agreed.set(address, tai);
   }
 
-  /** Whether a monitor smears, and whether this is new: it is reported once for each monitor and leap second. */
+  /** Whether a monitor source smears, and whether that is new. It is reported once per monitor and leap second. */
   monitor(
     table: LeapTable,
     tai: TaiNs,

@@ -13,7 +13,7 @@ const REPLY_HEADER_BYTES = 28;
 
 const commands = { sourceCount: 14, sourceData: 15, tracking: 33 } as const;
 const replies = { sourceCount: 2, sourceData: 3, tracking: 5 } as const;
-/** Length of an answer with its data. */
+/** Length of each reply in bytes, including its data. */
 const replyBytes = { sourceCount: 32, sourceData: 76, tracking: 104 } as const;
 
 export type ChronydRequest =
@@ -22,7 +22,7 @@ export type ChronydRequest =
   /** Index from 0. */
   | { readonly kind: 'sourceData'; readonly index: number };
 
-/** Address of a source; for a reference clock its letters stand in the refid instead. */
+/** Address of a source; null for a reference clock, which is named by its refid. */
 export type ChronydAddress = string | null;
 
 export interface ChronydTracking {
@@ -54,17 +54,17 @@ export interface ChronydTracking {
 export interface ChronydSource {
   readonly kind: 'sourceData';
   readonly address: ChronydAddress;
-  /** Letters of a reference clock; null for an NTP source. */
+  /** Refid of a reference clock; null for an NTP source. */
   readonly refid: string | null;
   /** log2 seconds. */
   readonly poll: number;
   readonly stratum: number;
   /** chronyd follows this source, alone or combined with others. */
   readonly selected: boolean;
-  /** It is averaged with the selected one. */
+  /** chronyd averages this source with the selected one. */
   readonly combined: boolean;
   readonly mode: 'client' | 'peer' | 'referenceClock';
-  /** Of the last eight questions, those that were answered, one bit each. */
+  /** One bit for each of the last eight requests, set if it was answered. */
   readonly reachability: number;
   /** Seconds. */
   readonly sinceSample: number;
@@ -123,7 +123,7 @@ function addressAt(view: DataView, at: number): ChronydAddress {
   }
 }
 
-/** Up to four printable letters. */
+/** Reads a refid of up to four printable letters. */
 function lettersAt(view: DataView, at: number): string {
   return [0, 1, 2, 3]
     .map((i) => view.getUint8(at + i))

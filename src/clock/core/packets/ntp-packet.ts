@@ -47,7 +47,7 @@ export interface NtpMac {
 
 export interface DecodedNtp {
   readonly packet: NtpPacket;
-  /** Everything that a MAC covers: header and extension fields. */
+  /** The bytes that a MAC covers: header and extension fields. */
   readonly covered: Uint8Array;
   readonly mac: NtpMac | null;
 }
@@ -153,8 +153,8 @@ export function appendMac(message: Uint8Array, mac: NtpMac): Uint8Array {
 }
 
 /**
- * The era of a time stamp is chosen so that it lies within the 136 years that begin here (2024-01-01, in POSIX seconds). This
- * software never receives a time stamp that is older than itself. The next era begins on 2036-02-07T06:28:16Z.
+ * The era of a time stamp is chosen so that it lies within the 136 years from this pivot (2024-01-01, in POSIX seconds). No valid time
+ * stamp predates this software. The next era begins on 2036-02-07T06:28:16Z.
  */
 export const ERA_PIVOT_POSIX_S = 1_704_067_200n;
 

@@ -1,9 +1,9 @@
 /**
- * The extension fields of NTS-protected NTP (RFC 8915 §5): encodes requests, and finds the authenticated parts of responses.
- * There is no cryptography here; the caller seals and opens.
+ * The extension fields of NTS-protected NTP (RFC 8915 §5): encodes requests, and finds the authenticated parts of responses. The caller
+ * does the encryption and decryption.
  *
- * Invariant: the decoders are total and bounded. In a response everything except the identifier and what the authenticator
- * covers is ignored.
+ * Invariant: the decoders are total and bounded. In a response everything except the identifier and what the authenticator covers is
+ * ignored.
  */
 
 import { MAX_PACKET_BYTES, NTP_HEADER_BYTES } from './ntp-packet.js';
@@ -148,7 +148,7 @@ export function carriesIdentifier(datagram: Uint8Array, uniqueIdentifier: Uint8A
   return found?.length === 1 && found[0] !== undefined && sameBytes(found[0].body, uniqueIdentifier);
 }
 
-/** The sealed part of a response to the request with this identifier; null if the datagram is no such response. */
+/** The encrypted part of a response to the request with this identifier; null if the datagram is not such a response. */
 export function sealedAnswer(datagram: Uint8Array, uniqueIdentifier: Uint8Array): SealedAnswer | null {
   const fields = readFields(datagram, NTP_HEADER_BYTES, MIN_FIELD_BYTES);
   const authenticator = fields?.find(({ type }) => type === fieldTypes.authenticator);

@@ -37,7 +37,7 @@ interface KeRecord {
 }
 
 export interface KeAgreement {
-  /** One to eight; each for one question. */
+  /** One to eight cookies, each for a single request. */
   readonly cookies: readonly Uint8Array[];
   /** Name or address of the NTP server, null for the host that established the keys. */
   readonly server: string | null;
@@ -67,7 +67,7 @@ function encodeRecord(type: number, values: readonly number[]): Uint8Array {
   return bytes;
 }
 
-/** What a client sends: NTPv4, AES-SIV-CMAC-256, end. */
+/** Encodes the client's request: NTPv4, AES-SIV-CMAC-256, end of message. */
 export function encodeKeRequest(): Uint8Array {
   const records = [
     encodeRecord(recordTypes.nextProtocol, [NTPV4_PROTOCOL]),
@@ -129,7 +129,7 @@ class Agreement {
   server: string | null = null;
   port: number | null = null;
 
-  /** @returns why the answer must be refused, or null */
+  /** @returns why the response must be refused, or null */
   take({ critical, type, body }: KeRecord): KeResult | null {
     switch (type) {
       case recordTypes.endOfMessage:
@@ -180,7 +180,7 @@ class Agreement {
   }
 }
 
-/** A server's whole answer. */
+/** Decodes a server's complete response. */
 export function decodeKeResponse(bytes: Uint8Array): KeResult {
   if (bytes.length > MAX_KE_BYTES)
     return refuse('malformed', `an answer of ${bytes.length} octets is too long`);

@@ -13,7 +13,7 @@
 import { clockStates, monoNs, taiNs, type ClockState, type MonoNs, type TaiNs } from '../../../time/types.js';
 
 export const PEER_PACKET_BYTES = 104;
-/** What the MAC covers. */
+/** Number of leading octets that the MAC covers. */
 export const PEER_PACKET_COVERED = 88;
 const VERSION = 1;
 
@@ -36,13 +36,13 @@ export interface PeerPacket {
   readonly kind: (typeof kinds)[number];
   /** Clock state of the sender. */
   readonly state: ClockState;
-  /** The sender stopped for a dispute that no majority decided. */
+  /** The sender has stopped serving because of a dispute that no majority decided. */
   readonly disputed: boolean;
   /** Identifies the key of the two nodes. */
   readonly keyId: number;
   /** Sequence number of the sender under this key. A number that was seen before is a replay. */
   readonly number: bigint;
-  /** Random in a request; the response returns it. */
+  /** A random value in a request, which the response echoes. */
   readonly nonce: bigint;
   readonly epoch: number;
   /** Assumed rate of TAI against the sender's oscillator, minus one, and the bound of its error. */
@@ -54,7 +54,7 @@ export interface PeerPacket {
   readonly sent: PeerStamp;
 }
 
-/** The part that the MAC covers. */
+/** Encodes the part of the datagram that the MAC covers. */
 export function encodePeerPacket(packet: PeerPacket): Uint8Array {
   const bytes = new Uint8Array(PEER_PACKET_COVERED);
   const view = new DataView(bytes.buffer);

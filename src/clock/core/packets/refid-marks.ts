@@ -1,12 +1,12 @@
 /**
- * What the refid of an NTP response admits about the time in it: that it is smeared or smoothed, or that the server follows no
- * reference but its own clock. Such a server states no error for that, so its responses look better than those of a true one.
+ * Recognises NTP refids which show that a server's time is smeared or smoothed, or comes only from its own clock. Such a server does not
+ * include this in its stated error, so its responses look better than those of a correct server.
  */
 
 import { nearMonthEnd } from '../leap/leap-policy.js';
 import { refidText, type NtpPacket } from './ntp-packet.js';
 
-/** 127.127.1.255: chronyd while `smoothtime` displaces what it serves. At most a second, but for any reason and at any date. */
+/** 127.127.1.255: sent by chronyd while `smoothtime` offsets its time. The offset is at most a second, but can occur at any date. */
 const CHRONY_SMOOTHED = 0x7f7f_01ff;
 
 /** 127.127.1.x: the local clock, as a reference clock of ntpd, or as the `local` mode of chronyd. */
@@ -15,7 +15,7 @@ const LOCAL_CLOCK = 0x7f7f01;
 /** 127.0.0.1: ntpd as the parent of an orphaned network; also an ordinary server of the same host, which has a root delay. */
 const LOOPBACK = 0x7f00_0001;
 
-/** Of stratum 1; with a larger stratum these octets are an address. */
+/** Refids of a local clock at stratum 1. At a higher stratum these octets are an address. */
 const localLetters: readonly string[] = ['LOCL', 'LOOP'];
 
 /**

@@ -32,7 +32,7 @@ export function parseVmClock(bytes: Uint8Array): VmClockHead {
   return { kind: 'stable', sequence, marker: view.getBigUint64(16, true) };
 }
 
-/** Follows the marker. Two reads are consistent if the page was not written between them. */
+/** Detects changes of the marker. Two reads are consistent if the page was not written between them. */
 export class DisruptionMarker {
   #marker: bigint | null = null;
 

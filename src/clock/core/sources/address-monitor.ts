@@ -10,21 +10,21 @@ export interface AddressFacts {
   /** Accepted samples of this epoch, and the different addresses that they came from. */
   readonly samples: number;
   readonly addresses: number;
-  /** Different addresses of all references; null while one of them has none yet. */
+  /** Number of distinct addresses of all references; null while a reference has none yet. */
   readonly known: number | null;
 }
 
 export class AddressWatch {
   readonly #limits: Pick<MachineLimits, 'samplesNeeded' | 'addressesNeeded'>;
   #isShort = false;
-  /** Number of samples taken while fewer addresses were known. They say nothing about whether the others answer. */
+  /** Number of samples taken while too few addresses were known. They do not show whether the other addresses answer. */
   #before = 0;
 
   constructor(limits: Pick<MachineLimits, 'samplesNeeded' | 'addressesNeeded'>) {
     this.#limits = limits;
   }
 
-  /** Waiting will not synchronise the clock. */
+  /** True if there are too few addresses for the clock ever to synchronise. */
   get isShort(): boolean {
     return this.#isShort;
   }

@@ -1,8 +1,8 @@
 /**
- * Processes the responses of the sources. A reference's sample narrows the bound and steers the served time; one that
- * contradicts the bound disrupts the clock. A monitor's sample only tells whether the reference can be right.
+ * Processes the responses of the sources. A reference's sample narrows the bound and steers the served time; one that contradicts the bound
+ * disrupts the clock. A monitor's sample only checks whether the reference can be right.
  *
- * Invariant: a monitor's sample never reaches bound, estimate or served time.
+ * Invariant: a monitor's sample never affects the bound, the estimate or the served time.
  */
 
 import { taiMinusUtcAt } from '../../../time/leap-table.js';
@@ -59,17 +59,16 @@ export class Answers {
     return !this.#sources.heardLately(this.#time.now.mono).some(({ role }) => role === 'monitor');
   }
 
-  /** An address has disrupted the clock, and too few others have answered since to tell whether it was wrong. */
+  /** True if an address has disrupted the clock and too few others have answered since to show whether it was wrong. */
   get lacksOthers(): boolean {
     return this.#outliers.lacksOthers;
   }
 
-  /** A new epoch has begun. */
   epochEnded(): void {
     this.#outliers.forget();
   }
 
-  /** The oscillator may be a different one now. */
+  /** Forgets the measured rate, because the oscillator may now be a different one. */
   oscillatorChanged(): void {
     this.#smear.forgetRate();
   }
@@ -216,14 +215,14 @@ export class Answers {
     }
   }
 
-  /** A server that is a second off since the last leap second is not followed, and not asked until any smear is over. */
+  /** Rejects a server that has been a second off since the last leap second, and excludes it until any smear is over. */
   #hasMissedLeap(source: Source, address: string, sample: Sample): boolean {
     const { tracker, instant, now, out } = this.#time;
     const offset = tracker.compare(sample)?.offset;
     if (offset === undefined || !this.#smear.hasMissedLeap(this.#leap.table, instant, address, offset))
       return false;
     this.#reject(source, address, 'notSmeared');
-    // The host's chronyd may only need its next update: `leapsecmode ignore` has it wait for that.
+    // The host's chronyd is not excluded: with `leapsecmode ignore` it may only be waiting for its next update.
     if (source.config.references !== undefined) return true;
     source.polling.leaveAlone(address, now.wallNs);
     const detail = `${address} is a second off since the leap second: it smears it, or has missed it. It is not asked for a day`;

@@ -1,6 +1,6 @@
 /**
- * The monitors' joint verdict on the reference, reported when it changes. A monitor that has fallen silent has no vote, because
- * its last statement widens until it agrees with anything. A monitor that smears a leap second has none either.
+ * The monitors' joint verdict on the reference, reported when it changes. A silent monitor has no vote, because its last interval widens
+ * until it agrees with anything. Nor has a monitor that smears a leap second.
  */
 
 import type { MonoNs, ReferenceAnomaly } from '../../../time/types.js';

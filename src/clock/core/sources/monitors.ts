@@ -12,10 +12,10 @@ import type { Sample } from '../sample.js';
 
 export interface MonitorView {
   readonly name: string;
-  /** Who runs it; several monitors of one operator have one vote. */
+  /** The organisation that runs the monitor. Monitors of one operator share one vote. */
   readonly operator: string;
   readonly authenticated: boolean;
-  /** Bound of TAI − mono from its last sample. */
+  /** Bound of TAI − mono from the monitor's last sample. */
   readonly says: Bound;
   /** Number of samples in a row that contradict this clock's bound. Samples that came while it had none are not counted. */
   readonly disagreements: number;
@@ -25,9 +25,8 @@ const overlap = (a: { lo: bigint; hi: bigint }, b: { lo: bigint; hi: bigint }): 
   a.lo <= b.hi && b.lo <= a.hi;
 
 /**
- * A monitor's view after one more sample. `own` is null while this clock knows no time. Then nothing can be compared, and
- * earlier findings stand: a clock that stopped because its reference lies must not withdraw that finding just because it has no
- * time of its own.
+ * Updates a monitor's view with one sample. `own` is null while this clock knows no time. Earlier findings then remain: a clock that
+ * stopped because its reference is wrong must not drop that finding just because it has no time of its own.
  */
 export function observe(
   previous: MonitorView | undefined,

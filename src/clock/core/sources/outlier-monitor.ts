@@ -1,16 +1,15 @@
 /**
- * Finds out what was wrong when a sample contradicted the bound: its server, or the host's oscillator, which may have jumped.
- * The sample alone cannot tell, but the following ones can. If most other addresses contradict the accused one, its server was
- * wrong, and it is not asked for a day. Otherwise it would disrupt the clock at each of its turns, until the clock is
- * quarantined. If the oscillator jumped, the other addresses agree with the accused one.
+ * Determines whether the server or the host's oscillator was at fault when a sample contradicted the bound. Later samples decide this. If
+ * most other addresses contradict the suspect address, its server was wrong and is excluded for a day; otherwise it would disrupt the clock
+ * at every poll until the clock is quarantined. If the oscillator jumped, the other addresses agree with the suspect.
  *
- * A majority may be wrong, too. Therefore the exclusion never lasts longer than a day, and each one is recorded.
+ * A majority may be wrong too, so an exclusion never lasts longer than a day, and each one is recorded.
  */
 
 import { boundFromSample, intersectSample, type Bound } from '../bound.js';
 import type { Sample } from '../sample.js';
 
-/** This many other addresses must contradict the accused one. They also are the minimum that remains in use. */
+/** This many other addresses must contradict the suspect one. So at least this many stay in use. */
 export const OTHERS_NEEDED = 2;
 
 interface Accused {
@@ -37,7 +36,7 @@ export class OutlierWatch {
     this.#rhoPpb = rhoPpb;
   }
 
-  /** Too few other addresses have answered since one was accused. */
+  /** Too few other addresses have answered since one became suspect. */
   get lacksOthers(): boolean {
     return this.#accused !== null && this.#against.size + this.#agreeing.size < OTHERS_NEEDED;
   }
@@ -48,7 +47,7 @@ export class OutlierWatch {
     this.#accused = { source, address, said: boundFromSample(sample, sample.m4, 0n, this.#rhoPpb) };
   }
 
-  /** Drops the accusation: earlier samples cannot be compared with later ones. */
+  /** Drops the suspicion: earlier samples cannot be compared with later ones. */
   forget(): void {
     this.#accused = null;
     this.#against.clear();
@@ -58,7 +57,7 @@ export class OutlierWatch {
   /**
    * Takes every accepted sample.
    *
-   * @param answering number of addresses that answer, including the accused one
+   * @param answering number of addresses that answer, including the suspect one
    * @returns the wrong address, once it is known to be wrong; otherwise null
    */
   heard(address: string, sample: Sample, answering: number): Outlier | null {

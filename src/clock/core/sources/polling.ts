@@ -1,6 +1,6 @@
 /**
- * The polling schedule of one source. Each source has its own interval and budget, and takes turns with its addresses. Nothing
- * is sent here: `due` returns the address to ask.
+ * The polling schedule of one source. Each source has its own interval and budget, and rotates through its addresses. Nothing is sent here:
+ * `due` returns the address to poll.
  */
 
 import {
@@ -29,10 +29,10 @@ const NO_ADDRESS_NS = 100_000_000n;
 /** After this many responses without a RATE, the server is assumed to accept twice as many requests. */
 const ANSWERS_TO_EASE_OFF = 24;
 
-/** One of this many turns goes to a skipped address, to notice when it answers again. */
+/** One in this many polls goes to a skipped address, to notice when it answers again. */
 const TURNS_TO_RETRY = 8;
 
-/** Most requests in a row about one doubtful sample. */
+/** Maximum number of follow-up requests in a row after a doubtful sample. */
 const mostAgain = { late: 3, displaced: 1 } as const satisfies Record<Doubt['kind'], number>;
 
 export class SourcePolling {
@@ -43,7 +43,7 @@ export class SourcePolling {
   #cursor = 0;
   /** Addresses whose last request gave no sample, in the order of these requests. */
   #silent: readonly string[] = [];
-  /** Turns since one of them was last asked although others answer. */
+  /** Polls since a skipped address was last retried. */
   #turnsWithout = 0;
   #nextMono: bigint;
   /** When this run sent its last request; null if none. */
@@ -54,7 +54,7 @@ export class SourcePolling {
   #exhausted = false;
   /** The next request follows up a doubtful sample. */
   #asksAgain = false;
-  /** Number of such requests in a row. */
+  /** Number of follow-up requests in a row. */
   #askedAgain = 0;
   /** Responses since the last RATE, or since the back-off factor last changed. */
   #quietAnswers = 0;
@@ -62,8 +62,7 @@ export class SourcePolling {
   constructor(profile: ClockProfile, memory: SourceMemory | undefined, mono: bigint, wallNs: bigint) {
     this.#profile = profile;
     this.#wanted = profile.addressesNeeded;
-    // The memory written at this start states the present as the time of the last request, because one may be sent before it is
-    // written again.
+    // The memory written at start records the present as the time of the last request, because one may be sent before the next write.
     this.#budget =
       memory === undefined ? fullBudget(profile, wallNs) : refill(memory.budget, profile, wallNs);
     this.#backOff = withinPace(memory?.backOff ?? noBackOff, profile);
@@ -94,8 +93,8 @@ export class SourcePolling {
   }
 
   /**
-   * True from the moment the budget runs out until the share for starts has been refilled. A start that takes hours spends each
-   * request as soon as the budget allows it; this must be reported once, not hundreds of times.
+   * True from when the budget runs out until the share for starts has been refilled. A long start spends each request as soon as it is
+   * available, and that must be reported once, not hundreds of times.
    */
   get exhausted(): boolean {
     return this.#exhausted;
@@ -119,12 +118,12 @@ export class SourcePolling {
     const { pollFactor } = this.#backOff;
     this.#backOff = afterKiss(this.#backOff, code, address, this.#profile, wallNs);
     if (code === 'RATE') this.#quietAnswers = 0;
-    // The next request was scheduled with the shorter interval.
+    // Postpone the next request, which was scheduled with the shorter interval.
     const next = mono + this.#interval();
     if (this.#backOff.pollFactor > pollFactor && next > this.#nextMono) this.#nextMono = next;
   }
 
-  /** The server at this address gives a wrong time. */
+  /** Excludes an address for a day because its server gives a wrong time. */
   leaveAlone(address: string, wallNs: bigint): void {
     this.#backOff = leftAlone(this.#backOff, address, wallNs);
   }
@@ -144,8 +143,8 @@ export class SourcePolling {
   }
 
   /**
-   * Polling interval of a synchronised clock, before jitter. It is a quarter longer while the share for starts is being
-   * refilled, so that the share is there when the clock has to start again; but not if the clock would lose its time by that.
+   * Polling interval of a synchronised clock, before jitter. It is a quarter longer while the budget's share for starts is being refilled,
+   * unless the bound would then grow too wide to serve.
    */
   #interval(): bigint {
     const interval = this.#profile.pollNs * BigInt(this.#backOff.pollFactor);
@@ -153,9 +152,8 @@ export class SourcePolling {
   }
 
   /**
-   * Polling interval at a start. It is short only if no server has demanded a lower rate. The profile states the interval for
-   * one server. Samples must come from several, which are asked in turn, so the interval of the source is shorter by their
-   * number.
+   * Polling interval at a start; it is short only if no server has demanded a lower rate. The profile states the interval per server.
+   * Several servers are polled in rotation, so the interval is divided by their number.
    */
   #startInterval(wallNs: bigint): bigint {
     if (this.#backOff.pollFactor > 1) return this.#interval();
@@ -171,11 +169,11 @@ export class SourcePolling {
   }
 
   /**
-   * The address to ask now, or null. Returning one spends one request of the budget.
+   * The address to poll now, or null. Returning one spends one request of the budget.
    *
    * @param random in [0, 1), for the jitter of the next interval
    * @param wanted no address is skipped while fewer than this many answer
-   * @param canWait the clock keeps its time over the longer interval at which a low budget is refilled
+   * @param canWait the clock can keep serving over the longer interval that refills a low budget
    */
   due(
     mono: bigint,
@@ -205,7 +203,7 @@ export class SourcePolling {
       this.#exhausted = true;
       return null;
     }
-    // Only after the budget was checked: an address that is not asked must not lose its turn.
+    // Choose the address after the budget check, so that the rotation does not skip an address that was not polled.
     const address = this.#nextAddress(wallNs);
     if (address === null) return null;
     if (!isLow(spent, this.#profile)) this.#exhausted = false;
@@ -222,9 +220,9 @@ export class SourcePolling {
   }
 
   /**
-   * The last sample was doubtful: the next request is sent soon, if the budget has one to spare.
+   * Schedules an early request after a doubtful sample, if the budget has one to spare.
    *
-   * @returns whether it is
+   * @returns whether it was scheduled
    */
   askAgain(doubt: Doubt['kind'], mono: bigint, wallNs: bigint): boolean {
     if (this.#askedAgain >= mostAgain[doubt] || this.#backOff.pollFactor > 1) return false;
@@ -237,8 +235,8 @@ export class SourcePolling {
   }
 
   /**
-   * Time that this many requests take at a start, by the interval and budget of this source and if all are answered; null while
-   * there is no address to ask.
+   * Time needed for this many requests at a start, given this source's interval and budget, if all are answered. Null while there is no
+   * address to poll.
    */
   timeFor(questions: number, mono: bigint, wallNs: bigint): bigint | null {
     if (!this.#addresses.some((address) => mayAsk(this.#backOff, address, wallNs))) return null;
@@ -264,8 +262,8 @@ export class SourcePolling {
   }
 
   /**
-   * The addresses that take turns. Silent ones are skipped, unless fewer addresses answer than are wanted: a host without IPv6
-   * may have been given several IPv6 addresses in a row, and between two responses the bound would grow too wide to serve.
+   * The addresses in rotation. Silent ones are skipped unless too few addresses answer: a host without IPv6 may have been given several
+   * IPv6 addresses in a row, and between two responses the bound would grow too wide to serve.
    */
   #takingTurns(wallNs: bigint): readonly string[] {
     const answering = this.answering(wallNs);

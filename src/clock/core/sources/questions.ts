@@ -1,7 +1,6 @@
 /**
- * Decides which source to ask for the time, and when. At a start requests are frequent, and use a share of the budget that is
- * reserved for this. Later they are only as frequent as the bound requires. No address is ever asked more often than its
- * operator allows.
+ * Decides which source to poll, and when. At a start requests are frequent and use a reserved share of the budget. Later they are only as
+ * frequent as the bound requires. No address is polled more often than its operator allows.
  */
 
 import { NS_PER_S } from '../../../time/types.js';
@@ -40,7 +39,7 @@ export class Questions {
     if (addresses.length > 0) source?.newTrouble(null);
   }
 
-  /** A source cannot be asked at all. */
+  /** Reports that a source cannot be polled at all, once per fault. */
   troubled(name: string, code: TroubleCode, detail: string): void {
     if (this.#sources.get(name)?.newTrouble(code) === true) this.#time.out.anomaly(code, name, detail);
   }
@@ -59,8 +58,8 @@ export class Questions {
   }
 
   /**
-   * How long the polling budgets would keep a clock from serving that started now: they are kept over a restart, so that several
-   * in a row use them up. Null if no reference can be asked.
+   * How long the polling budgets would delay service after a restart now. Budgets persist, so repeated restarts use them up. Null if no
+   * reference can be polled.
    */
   delayOfRestart(): bigint | null {
     const { limits, now } = this.#time;
@@ -112,8 +111,8 @@ export class Questions {
   #addressesWanted(): number {
     const { isServing, limits, tracker } = this.#time;
     if (isServing) return 1;
-    // With fewer, after an outage all addresses but two would be skipped. If one of the two is wrong, it would disrupt the
-    // clock at every second turn.
+    // With fewer, all addresses but two would be skipped after an outage. If one of the two is wrong, it would disrupt the clock at every
+    // second poll.
     if (this.#lacksOthers()) return OTHERS_NEEDED + 1;
     return tracker.addresses < limits.addressesNeeded ? limits.addressesNeeded : 1;
   }

@@ -1,30 +1,30 @@
 /**
- * Notices that a source gives no usable time any more, so that this is told once with its reason. A single refused response is
- * only counted: there is always one now and then.
+ * Detects that a source no longer gives usable time, so that this is reported once with its reason. Occasional refused responses are normal
+ * and are only counted.
  */
 
 import { NS_PER_S, type MonoNs } from '../../../time/types.js';
 import type { RejectionTest } from '../events.js';
 
-/** For this long, and for so many responses in a row, none was used. */
+/** A source is reported after this long, and this many responses in a row, without a usable one. */
 const LASTS_NS = 30n * NS_PER_S;
 const REFUSALS = 3;
-/** Packets get lost more easily than servers change their mind. */
+/** Timeouts have a higher threshold, because packet loss is more common than a change at the server. */
 const SILENCES = 8;
 
 export class RefusalWatch {
   #since: MonoNs | null = null;
   #silent = 0;
   #refused = 0;
-  /** Reasons that were told since the last sample. */
+  /** Reasons that were reported since the last sample. */
   readonly #told = new Set<RejectionTest>();
 
-  /** @returns whether this refusal is to be told */
+  /** @returns whether to report this refusal */
   refused(test: RejectionTest, mono: MonoNs): boolean {
     this.#since ??= mono;
     if (test === 'answered') this.#silent++;
     else this.#refused++;
-    // Beside a server that answers, a silent address is not the reason.
+    // Timeouts are not reported as the reason if any address of the source has answered.
     const isReason =
       test === 'answered' ? this.#refused === 0 && this.#silent >= SILENCES : this.#refused >= REFUSALS;
     if (!isReason || mono - this.#since < LASTS_NS || this.#told.has(test)) return false;
@@ -32,7 +32,7 @@ export class RefusalWatch {
     return true;
   }
 
-  /** A sample was used. @returns whether that ends what was told */
+  /** Notes a usable sample. @returns whether that ends a reported problem */
   accepted(): boolean {
     const ends = this.#told.size > 0;
     this.#since = null;

@@ -1,10 +1,10 @@
-/** Why responses of a time source are not used, and what to do about it, for people. Programs go by the names of the tests. */
+/** Human-readable reasons and remedies for rejected responses of a time source. Programs use the names of the tests instead. */
 
 import type { RejectionTest } from '../events.js';
 
 interface Reason {
   readonly what: string;
-  /** Starts with a verb. */
+  /** What to do about it, starting with a verb. */
   readonly remedy: string;
 }
 

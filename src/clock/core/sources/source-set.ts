@@ -1,4 +1,4 @@
-/** All sources of one clock: which are due, how long a number of samples takes, which have answered lately. */
+/** All sources of one clock: which are due, how long they need for a number of samples, and which have answered recently. */
 
 import type { MonoNs } from '../../../time/types.js';
 import type { SourceMemory } from '../memory.js';
@@ -37,11 +37,11 @@ export class SourceSet {
   }
 
   /**
-   * The requests that are due now. Each one that is returned is spent from its source's budget.
+   * The requests that are due now. Each one is charged to its source's budget.
    *
    * @param startingUp references are polled at the interval of a start
-   * @param wanted number of addresses of the references that must answer before a silent one is skipped
-   * @param canWait the clock keeps its time over a longer polling interval of the references
+   * @param wanted number of reference addresses that must answer before a silent one is skipped
+   * @param canWait the clock can keep serving over a longer polling interval of the references
    */
   due(
     mono: MonoNs,
@@ -73,7 +73,7 @@ export class SourceSet {
     return this.#longest(samples, mono, wallNs, (polling, each) => polling.timeFor(each, mono, wallNs));
   }
 
-  /** Like `timeFor`, as far as it depends on the polling budgets, which a restart does not refill. */
+  /** Like `timeFor`, but counts only the wait for the polling budgets, which a restart does not refill. */
   affordedIn(samples: number, mono: MonoNs, wallNs: bigint): bigint | null {
     return this.#longest(samples, mono, wallNs, (polling, each) => polling.affordedIn(each, wallNs));
   }

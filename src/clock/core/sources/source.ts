@@ -20,7 +20,7 @@ export interface SourceConfig {
   readonly name: string;
   readonly role: SourceRole;
   readonly profile: ClockProfile;
-  /** Who runs it, for the independence of monitors; its own name if left out. */
+  /** The organisation that runs the source, used to count independent monitors. Default: the source's name. */
   readonly operator?: string;
   /** Expected refid letters, or null. */
   readonly refid: string | null;
@@ -67,7 +67,7 @@ export class Source {
   readonly config: SourceConfig;
   readonly polling: SourcePolling;
   readonly refusals = new RefusalWatch();
-  /** For a monitor: its last statement, and how many samples in a row have contradicted this clock. */
+  /** For a monitor: its last interval, and how many samples in a row have contradicted this clock. */
   monitor: MonitorView | undefined = undefined;
   #role: SourceRole;
   /** The source that chronyd followed last. */
@@ -103,7 +103,7 @@ export class Source {
     }
   }
 
-  /** As configured; for the host's chronyd, according to the source that it has selected. */
+  /** The configured role. For the host's chronyd it depends on the source that chronyd has selected. */
   get role(): SourceRole {
     return this.#role;
   }
@@ -124,12 +124,12 @@ export class Source {
     if (judgement.kind === 'rejected') return { kind: 'rejected', test: judgement.failed };
     this.#role = judgement.role;
     this.#follows = judgement.follows;
-    // Its samples as a monitor are no votes against the reference any more.
+    // Samples taken while the source was a monitor no longer count as votes against the reference.
     if (judgement.role === 'reference') this.monitor = undefined;
     return { kind: 'sample', sample: judgement.sample, authenticated: false };
   }
 
-  /** Sets the source's current trouble; null ends it. @returns whether it is new and to be reported */
+  /** Sets the source's current fault; null clears it. @returns whether the fault is new and should be reported */
   newTrouble(trouble: TroubleCode | null): boolean {
     const isNew = trouble !== null && trouble !== this.#trouble;
     this.#trouble = trouble;

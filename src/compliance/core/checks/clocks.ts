@@ -1,4 +1,4 @@
-/** What the log shows of the clocks of the TAA, and of those that it audits. */
+/** Compliance checks on the TAA's own clocks and on the audited clocks. */
 
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
 import type { DeviceFacts } from '../cluster-facts.js';
@@ -24,7 +24,7 @@ import { signaturesIn } from '../entry-history.js';
 import type { PastRecord } from '../past.js';
 import { RESTART } from '../remedies.js';
 
-/** Monitors and the clock of the host are compared, too, and some of them more often than the reference. */
+/** How many recent comparisons are searched. Monitors and the host clock are compared too, some more often than the reference. */
 const COMPARISONS = 128;
 const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm: 'amber' };
 
@@ -71,7 +71,7 @@ export const clocksStopThemselves: Check = (scene) => {
 export const sourceNamed: Check = (scene) => {
   const { sourceName: name, sourceOid: oid } = scene.facts.policy;
   const changed = scene.past.newest({ type: 'clusterPolicy' });
-  // The name and the OID are what people typed. One administrator signs the genesis.
+  // The name and the OID are declared by people, not observed. The genesis has a single signer.
   const signers = changed === undefined ? [] : signaturesIn(scene.past)(changed).signers;
   const more = { records: [policyRecord(scene)], remedy: [policyChange(scene)], ...signedBy(signers) };
   if (scene.facts.laboratory)
@@ -106,12 +106,12 @@ export const faultsRecorded: Check = ({ past }) => {
   ];
 };
 
-/** Those of three nodes in an hour. */
+/** How many comparisons are searched while cluster time stands still: about an hour's worth from three nodes. */
 const WHILE_TIME_STANDS = 1_024;
 
 /**
- * A node checks as soon as it starts, before it knows the time. If no leader knows it either, cluster time is 0, or stands where the
- * cluster last ran. Such a check is dated by the first comparison after which cluster time has moved.
+ * The time of a leap-second check. A node checks at start-up, before it knows the time. If no leader knows it either, cluster time is 0 or
+ * still that of the last run, so the check is dated by the first later comparison with a newer cluster time.
  */
 function timeOfCheck({ past, now }: Scene, { leaf, time, fields }: PastRecord): number {
   const knewTime = fields('leapCheck').clock.best > 0n;
@@ -185,7 +185,7 @@ const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Ch
 
 const anyMeasured = lately('measurement', 'measurement of a device', '対象機器の計測');
 
-/** One device that is measured does not show that the others are served. */
+/** Checks every device, because one measured device does not show that the others are served. */
 export const devicesMeasured: Check = (scene) => {
   const { facts, past, now } = scene;
   const found = anyMeasured(scene);
@@ -209,10 +209,10 @@ export const devicesMeasured: Check = (scene) => {
 
 export const certificatesIssued = lately('certificate', 'certificate', '時刻差証明書の発行');
 
-/** Two for each device that there can be. */
+/** Twice the maximum number of devices. */
 const ACKNOWLEDGEMENTS = 8_192;
 
-/** Only a device that has signed that it stopped has shown that it can be stopped. */
+/** A device counts as stoppable only if it has signed an acknowledgement of a stop. */
 export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const last = new Map<string, PastRecord>();
   for (const record of past.records({ type: 'stopAcknowledgement' }, ACKNOWLEDGEMENTS).toReversed())
@@ -254,11 +254,11 @@ function verdictOf({ fields }: PastRecord): string {
   return fields('measurement').judgement.verdict;
 }
 
-/** Both times were rounded to the second. */
+/** Allows one extra second, because both times were rounded to the second. */
 const isWithin = (lease: bigint, record: PastRecord | undefined, now: number): boolean =>
   record !== undefined && now - record.time <= Number(lease / NS_PER_S) + 1;
 
-/** One finding for each device. One that is stopped issues nothing, whatever its clock says. */
+/** Gives one finding per device. A stopped device issues nothing, whatever its clock says. */
 export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
   const certificateOf = past.newestOfEach('certificate', facts.devices.length);
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
@@ -282,7 +282,7 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
   });
 });
 
-/** Whatever the verdict: a clock that fails was found out. */
+/** Ignores the verdict, because a failed audit also shows that faults are detected. */
 export const everyDeviceMeasured = withDevices(({ facts, past, now }) => {
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
   return facts.devices.map(({ id, stopped, lease }) => {

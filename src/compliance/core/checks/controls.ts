@@ -1,4 +1,4 @@
-/** What state and log show of who may do what, and of how records and keys survive. */
+/** Compliance checks on access control, record retention, redundancy and backups. */
 
 import { recordCatalogue, retentionClasses } from '../../../authority/records.js';
 import { sitesOf } from '../cluster-facts.js';
@@ -30,7 +30,7 @@ export const severalSign = sinceVersion6((scene) => {
   const { policy, people } = scene.facts;
   const { signatures, approvers } = policy;
   const records = [policyRecord(scene)];
-  // With fewer people than signatures, fewer signatures do.
+  // If there are fewer people than required signatures, the cluster accepts fewer signatures.
   const able = people.filter(
     ({ role, suspended }) => !suspended && [...approvers, 'admin'].includes(role),
   ).length;
@@ -62,7 +62,7 @@ export const severalSign = sinceVersion6((scene) => {
   ];
 });
 
-/** An auditor who is only registered has checked nothing. */
+/** Requires that an auditor has read the log; registration alone is not enough. */
 export const readFromOutside = sinceVersion6(({ facts, past, now }) => {
   const auditors = facts.people.filter(({ role, suspended }) => role === 'auditor' && !suspended);
   if (auditors.length === 0)
@@ -112,7 +112,7 @@ export const recordsHavePeriods: Check = () => {
   ];
 };
 
-/** The newest of these within a year: the register does not remember much longer what was done about it. */
+/** The newest of the records within a year. The register forgets the follow-up of older ones. */
 const lastOf = ({ now }: Scene, records: readonly (PastRecord | undefined)[]): PastRecord | undefined =>
   records
     .flatMap((one) => (one !== undefined && now - one.time <= YEAR ? [one] : []))
@@ -178,7 +178,7 @@ export const survivesSiteLoss: Check = (scene) => {
 const BACKUP_WITH_KEYS = `${BACKUP} --keys-passphrase-file SAFE_PASSPHRASE_FILE`;
 const BACKUP_AGE = { amber: 7 * DAY_S, red: 14 * DAY_S };
 
-/** A node may write to its own volume every night, and to another one every week. */
+/** How many backups per node are searched: nightly local backups must not hide a weekly one on another volume. */
 const BACKUPS = 32;
 
 const until = ({ fields }: PastRecord): number => secondsOf(fields('backupMade').until);
@@ -208,7 +208,7 @@ function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
   );
 }
 
-/** Every node has the whole log, so the backup of one is enough; keys each has its own. */
+/** One node's backup covers the whole log, but each node's keys need their own copy. */
 export const backedUp = sinceVersion6((scene) => {
   const { facts, past, now } = scene;
   const lastOfNode = (node: string) => past.newest({ type: 'backupMade', node });

@@ -1,4 +1,4 @@
-/** Whether an entry has a file that could be its document. */
+/** Checks that a register entry has a plausible document file. */
 
 import { hexOf } from '../../../base/bytes.js';
 import { LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../../register/doubtful-files.js';
@@ -6,7 +6,7 @@ import type { EntryFacts } from '../cluster-facts.js';
 import { amber, red, type Finding, type Scene } from '../finding.js';
 import { mending } from './entry-evidence.js';
 
-/** Null if one of its files is large enough, and stands for few kinds. A size of 0 means that the node which was asked did not say. */
+/** Returns null if some file is large enough and is not reused for too many entry kinds. A size of 0 means unknown. */
 export function documentFault(scene: Scene, entry: EntryFacts): Finding | null {
   const more = mending(scene, entry, '--file FILE');
   const files = entry.documents

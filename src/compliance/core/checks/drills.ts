@@ -1,4 +1,4 @@
-/** Drills. Only one that `taactl drill` ran counts, and the newest outcome decides, whatever became of its entry afterwards. */
+/** Compliance checks on drills. Only runs of `taactl drill` count, and the newest outcome decides, even if its entry changed later. */
 
 import { hexOf } from '../../../base/bytes.js';
 import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '../../../register/drills.js';
@@ -15,7 +15,7 @@ const commands: Readonly<Record<DrillKind, string>> = {
   'drill-leap-second': 'taactl drill leap-second',
 };
 
-/** With a single device there is no choice, and the finding about that device prints the same command. */
+/** Fills in the device id if there is only one device, so that the command matches that device's own finding. */
 const drillCommand = ({ facts }: Scene, kind: DrillKind): string =>
   commands[kind].replace('DEVICE', (facts.devices.length === 1 && facts.devices[0]?.id) || 'DEVICE');
 
@@ -27,13 +27,13 @@ interface Attempt {
 }
 
 /**
- * `taactl drill` sets `since` in each step that it takes, which no other command does for a drill. Its earlier releases set none; they
- * opened an entry without a list of documents, and closed it with a fixed reason.
+ * Finds the drill attempts in an entry's history. Only `taactl drill` sets `since` in the steps of a drill. Its earlier releases did not;
+ * they are recognised by an entry opened without a document list and closed with a fixed reason.
  */
 export function attemptsIn(history: EntryHistory): readonly Attempt[] {
   const { number: entry, steps } = history;
   const wasOpenedByDrill = steps[0].fields.documents === undefined;
-  // Anybody can type the reason, so it counts only in an entry that an earlier release kept from the beginning.
+  // Anybody can type this reason, so it counts only if every step of the entry looks like that of an earlier release.
   const wasClosedByDrill =
     wasOpenedByDrill &&
     steps.every(({ fields }) => fields.since == null) &&
@@ -50,7 +50,7 @@ export function attemptsIn(history: EntryHistory): readonly Attempt[] {
   });
 }
 
-/** Oldest first. A pass that people have taken back is left out; a failure stays. */
+/** The attempts, oldest first. A pass whose entry was withdrawn is left out; a failure always stays. */
 const attemptsOf = ({ histories }: Scene, kind: DrillKind): readonly Attempt[] =>
   [...histories.values()]
     .filter((history) => history.kind === kind)

@@ -1,4 +1,4 @@
-/** What the daily reports of the nodes show. */
+/** Compliance checks on the hosts, based on the nodes' daily reports. */
 
 import type { ComparedClock } from '../../../authority/members/node-report.js';
 import { NS_PER_S, DAY_S } from '../../../time/types.js';
@@ -25,10 +25,10 @@ export const sourceRoles = byReport(({ sources }) => {
 
 /** NICT publishes its data for common view every day; a TAA that relies on them imports them at least monthly. */
 const COMMON_VIEW_LASTS = 45 * DAY_S;
-/** Enough for daily imports of seven nodes in that time. */
+/** Enough records for daily imports from seven nodes during COMMON_VIEW_LASTS. */
 const COMMON_VIEWS = 320;
 
-/** Anybody can name a server UTC(NICT). Only its address, or a comparison with NICT's own data, shows whose it is. */
+/** A server's name proves nothing. Only its address, or a comparison with NICT's own data, shows that it gives UTC(NICT). */
 export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node) => {
   const references = sources.filter(({ role }) => role === 'reference');
   const others = references.filter(({ address }) => !address.split(' ').every(isOfNict));
@@ -45,7 +45,7 @@ export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node
     ({ fields }) => fields('commonView').of === node,
   );
   const isReceiver = others.every(({ address }) => address.startsWith('chronyd '));
-  // The tracks date a comparison: old files can be imported at any time.
+  // A comparison is dated by its satellite tracks, because old files can be imported at any time.
   if (
     isReceiver &&
     compared !== undefined &&
@@ -99,7 +99,7 @@ export const mailProtected = byReport(({ safeguards }, scene) => {
   }
 });
 
-/** A site is only a name in the genesis. Nodes that reach each other over loopback share one machine. */
+/** A site is only a label in the genesis, so this check detects nodes that share a machine by their loopback peer address. */
 export const sitesApart = byReport(({ listeners }) => {
   const address = listeners.find((one) => one.function === 'peers')?.address ?? '';
   return isLoopback(address.replace(/:\d+$/, ''))
@@ -185,7 +185,7 @@ export const serviceConfined = byReport(({ host: { privileged, confined, otherPo
   );
 });
 
-/** The register forgets what was closed a little more than a year ago. */
+/** Ignores file changes older than a year, because the register soon forgets the closed entries that explain them. */
 export const filesAccountedFor = byReport(({ files: { count, changed } }, scene) => {
   if (changed === undefined || scene.now - changed.at > YEAR) {
     const [en, ja] =
@@ -220,7 +220,7 @@ export const filesAccountedFor = byReport(({ files: { count, changed } }, scene)
       );
 });
 
-/** Lines of a log are dated to the second. */
+/** One second, the resolution of timestamps in system logs. */
 const LOG_CLOCK_LIMIT = NS_PER_S;
 
 function clockFinding({ name, difference }: ComparedClock): Finding {

@@ -1,4 +1,4 @@
-/** Whether what went wrong was followed up: each event by an incident of its own, which people have closed. */
+/** Compliance checks that every adverse event was followed up by its own incident, and that people closed it. */
 
 import { hexOf } from '../../../base/bytes.js';
 import { sha256 } from '../../../base/crypto.js';
@@ -21,7 +21,7 @@ import type { PastRecord } from '../past.js';
 import { closing } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
 
-/** Of each type of event. */
+/** How many records of each event type are read. */
 const EVENTS = 256;
 
 const incidentsOf = ({ histories }: Scene): readonly EntryHistory[] =>
@@ -32,7 +32,7 @@ const isOpen = (incident: EntryHistory): boolean => lastStepOf(incident).closing
 const incidentEvidence = (scene: Scene, incident: EntryHistory) =>
   evidenceOf(scene, { number: incident.number, changed: lastStepOf(incident).leaf });
 
-/** Incidents that people opened after a record, and did not take back. One that began by itself is about something else. */
+/** Incidents that people opened after `leaf` and did not withdraw. Automatic incidents have another cause and are left out. */
 export const reportedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
   incidentsOf(scene).filter(
     (incident) =>
@@ -41,19 +41,22 @@ export const reportedAfter = (scene: Scene, leaf: number): readonly EntryHistory
       (lastStepOf(incident).closing?.outcome ?? 'done') === 'done',
   );
 
-/** As `reportedAfter`, if they were closed with a document. */
+/** The incidents of `reportedAfter` that were closed with a document. */
 export const explainedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
   reportedAfter(scene, leaf).filter(
     (incident) => !isOpen(incident) && (fieldsOf(incident).documents ?? []).length > 0,
   );
 
-/** @param options further ones of `register open` */
+/**
+ * The commands that open and close an incident.
+ * @param options extra options for `register open`
+ */
 export const explaining = (options = ''): readonly string[] => [
   `taactl register open incident --title TITLE${options} --responsible NAME --file FILE`,
   closing('NUMBER'),
 ];
 
-/** The cluster saw the cause of such an incident itself, so closing it as mistaken explains nothing. */
+/** The cluster itself observed the cause of an automatic incident, so closing it as mistaken explains nothing. */
 const isDismissed = (incident: EntryHistory): boolean =>
   (lastStepOf(incident).closing?.outcome ?? 'done') !== 'done';
 
@@ -84,7 +87,7 @@ const compromisesHandled = sinceVersion6((scene) => {
   const reported = scene.past.records({ type: 'keyCompromised' }, EVENTS);
   const findings = reported.flatMap((record): readonly Finding[] => {
     const date = dateOf(record.time);
-    // With a full register, none began by itself.
+    // No incident is opened automatically while the register is full.
     const incident = causedBy(scene, record) ?? explainedAfter(scene, record.leaf)[0];
     const more =
       incident === undefined
@@ -188,7 +191,7 @@ const doubtsKnown = sinceVersion6(({ facts, past }) => {
   ];
 });
 
-/** Open or dismissed incidents with one cause; there is nothing to say while there is none. */
+/** Makes a check that reports the open or dismissed incidents with the given cause, and nothing if there are none. */
 const openBecause = (code: string, en: string, ja: string) =>
   sinceVersion6((scene) =>
     incidentsOf(scene)
@@ -213,7 +216,7 @@ const openBecause = (code: string, en: string, ja: string) =>
       }),
   );
 
-/** One person can call anything an emergency. It is accounted for when its incident is closed. */
+/** One person alone can declare an emergency, so it counts as explained only once its incident is closed. */
 const emergenciesExplained = openBecause(
   'emergencyStop',
   'the service was stopped without notice',

@@ -10,7 +10,7 @@ import { subscribersTold } from './notices.js';
 import * as practice from './practice.js';
 import * as subscribers from './subscribers.js';
 
-/** What the product cannot show is never green. */
+/** Makes a check that is always amber, for a criterion that the software cannot demonstrate. */
 const unshown =
   (en: string, ja: string): Check =>
   () => [amber(en, ja)];

@@ -1,4 +1,4 @@
-/** How keys are made, kept, renewed and destroyed. */
+/** Compliance checks on the generation, storage, renewal and destruction of keys. */
 
 import type { PosixSeconds } from '../../../base/calendar.js';
 import { dayOf } from '../entry-history.js';
@@ -60,9 +60,9 @@ export const keysEncrypted = byReport(({ keys, safeguards }, scene) => {
   );
 });
 
-/** As the node itself warns. */
+/** Matches the node's own expiry warning. */
 const RENEW_BEFORE = 60 * DAY_S;
-/** The criteria name no number. The evaluation of an algorithm is not relied on for longer than this. */
+/** The longest acceptable TLS key validity. The criteria give no number; an algorithm's evaluation is not trusted for longer. */
 const LONGEST_TLS = 5 * YEAR;
 
 const CA = '--authority CA_DIR --authority-passphrase-file CA_PASSPHRASE_FILE';
@@ -99,9 +99,9 @@ export const keysInTime = byReport(({ keys }, { now, facts }, node) =>
 
 type KeyEvent = Pick<PastRecord, 'leaf'> & { readonly time: PosixSeconds };
 
-/** Of each type, among which those are sought that bring or end a key. */
+/** How many records of each type are searched for orders that introduce or retire a key. */
 const ORDERS = 64;
-/** A key may be made so many days before it is put to use. */
+/** How many days before its first use a key may be generated. */
 const MADE_AHEAD = 90;
 
 const newestOf = (events: readonly (KeyEvent | undefined)[]): KeyEvent | undefined =>
@@ -112,7 +112,7 @@ const membershipOrder = ({ past }: Scene, orders: readonly string[]): PastRecord
     .records({ type: 'membershipOrder' }, ORDERS)
     .find(({ fields }) => orders.includes(fields('membershipOrder').order));
 
-/** Each replacement both brings a key and ends one. That of a TLS key takes no order; only daily reports show it. */
+/** Key replacements, each of which introduces one key and retires another. A TLS key change shows only in the daily reports. */
 const replacements = (scene: Scene): readonly (KeyEvent | undefined)[] => [
   scene.past
     .records({ type: 'issuerRenewed' }, ORDERS)
@@ -123,7 +123,7 @@ const replacements = (scene: Scene): readonly (KeyEvent | undefined)[] => [
   }),
 ];
 
-/** The ceremony of the first keys is asked for as an entry of the register. */
+/** Covers later keys only; the ceremony for the initial keys is a required register entry. */
 export const newKeysWitnessed = sinceVersion6((scene) => {
   const newest = newestOf([...replacements(scene), membershipOrder(scene, ['addNode', 'replaceNode'])]);
   if (newest === undefined) return [];
@@ -141,7 +141,7 @@ export const newKeysWitnessed = sinceVersion6((scene) => {
   ];
 });
 
-/** A node destroys its own copy of an issuing key. That all other copies are gone, only people can say. */
+/** A node destroys its own copy of an issuing key, but only people can attest that all other copies are gone. */
 export const endedKeysDestroyed = sinceVersion6((scene) => {
   const { past, now } = scene;
   const last = newestOf([
@@ -150,7 +150,7 @@ export const endedKeysDestroyed = sinceVersion6((scene) => {
     membershipOrder(scene, ['removeNode', 'replaceNode']),
     past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields('person').act === 'rotated'),
   ]);
-  // The register does not remember much longer what was done about it.
+  // After a year the register forgets the entry that records the destruction.
   if (last === undefined || now - last.time > YEAR)
     return [
       green('no key was replaced or compromised within a year', '1 年以内に交換・危殆化した鍵はありません', {

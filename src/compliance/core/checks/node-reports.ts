@@ -1,4 +1,4 @@
-/** How checks read the daily reports of the nodes. */
+/** Helpers for checks that read the nodes' daily reports. */
 
 import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/members/node-report.js';
 import type { MemberFacts } from '../cluster-facts.js';
@@ -7,7 +7,7 @@ import type { PastRecord } from '../past.js';
 import { REPORT_NOW } from '../remedies.js';
 import { DAY_S } from '../../../time/types.js';
 
-/** One daily report of a node may be missed. */
+/** Two days, so that one missed daily report is tolerated. */
 export const REPORT_LASTS = 2 * DAY_S;
 
 export interface Reported {
@@ -16,7 +16,7 @@ export interface Reported {
   readonly report: NodeReport;
 }
 
-/** Of each member that has made one, whatever its age. */
+/** The newest daily report of each member that has one, whatever its age. */
 export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
   facts.members.flatMap((member) =>
     past
@@ -24,7 +24,7 @@ export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
       .map((record) => ({ member, record, report: readNodeReport(record.reader) })),
   );
 
-/** Nothing is concluded from a report that is too old. */
+/** Runs a check on each node's newest daily report. A missing or outdated report gives a red finding. */
 export const byReport = (
   check: (report: NodeReport, scene: Scene, node: string) => Finding | readonly Finding[],
 ): Check =>
@@ -43,7 +43,10 @@ export const byReport = (
     }),
   );
 
-/** For what version 6 does not record. @param remedy makes the record once the version is raised */
+/**
+ * An amber finding for a fact that state machine version 6 does not record.
+ * @param remedy the command that records the fact once the version is raised
+ */
 export function withoutSafeguards({ facts }: Scene, en: string, ja: string, remedy = REPORT_NOW): Finding {
   return facts.version < SAFEGUARDS_SINCE
     ? amber(

@@ -1,6 +1,6 @@
 /**
- * Whether notices have arrived. Only a record of delivery shows it: the state also settles a notice that was refused, has lapsed, or was
- * made before its subscriber had a contact.
+ * Checks that notices reached the subscribers. Only delivery records prove that: the replicated state also settles a notice that was
+ * refused, expired, or predates the subscriber's first contact.
  */
 
 import { readDeliveryResult, type DeliveryResult } from '../../../history/deliveries.js';
@@ -24,9 +24,9 @@ import type { PastRecord } from '../past.js';
 import { explainedAfter, explaining } from './incidents.js';
 import { DAY_S } from '../../../time/types.js';
 
-/** Of notices, of their deliveries, and of registrations. With more in a year, the newest are judged. */
+/** How many notice, delivery and registration records are read. If a year has more, only the newest are judged. */
 const RECORDS = 8_192;
-/** For so long a notice can be sent again. */
+/** How long a notice can be resent. */
 const OWED = 30 * DAY_S;
 
 export const noSubscriber = amber('there is no subscriber yet', 'まだ加入者がいません');
@@ -39,7 +39,7 @@ interface Attempts {
   readonly refused: ReadonlySet<string>;
   /** The newest outcome at each contact that subscribers have now. */
   readonly latest: readonly DeliveryResult[];
-  /** What became of notices before this leaf was not read. */
+  /** The first leaf that was read; the outcome of earlier notices is unknown. */
   readonly start: number;
 }
 
@@ -67,7 +67,7 @@ export function deliveryAttempts({ facts, past }: Scene): Attempts {
   };
 }
 
-/** By subscriber, the leaf at which its first device was registered; 0 if that is too long ago. Earlier notices were not for it. */
+/** Maps each subscriber to the leaf of its first device registration (0 if too old). Earlier notices were not meant for it. */
 function arrivals({ facts, past }: Scene): ReadonlyMap<string, number> {
   const leaves = new Map(
     past
@@ -97,7 +97,7 @@ function undelivered(
   return lacking;
 }
 
-/** A notice that can no longer be sent is made up for by an incident that names the subscriber, with the letter that told it. */
+/** Whether an expired notice is made up for by an incident that names the subscriber and files the letter sent instead. */
 const isMadeUpFor = (scene: Scene, subscriber: string, { leaf, time }: PastRecord): boolean =>
   explainedAfter(scene, leaf).some(
     (incident) =>
@@ -128,7 +128,7 @@ const sentences: Readonly<Record<Fault, readonly [en: string, ja: string]>> = {
 interface Case {
   readonly fault: Fault;
   readonly subscriber: string;
-  /** The oldest that it is about. */
+  /** The oldest notice affected. */
   readonly notice: PastRecord | undefined;
 }
 

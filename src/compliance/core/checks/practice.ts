@@ -1,4 +1,4 @@
-/** What the nodes say of the TAA policy (運用規程): each examines the registered version, and asks for its page. */
+/** Compliance checks on the TAA policy (運用規程). Each node examines the registered version and fetches its published page. */
 
 import type { ExaminedPractice } from '../../../authority/members/node-report.js';
 import { isPublic } from '../addresses.js';
@@ -29,7 +29,7 @@ const republishing = (options = ''): readonly string[] => [
   EXPORT_POLICY,
 ];
 
-/** Of the version that is registered now; the newest first. */
+/** Runs a check on the nodes' examinations of the currently registered version, newest first. */
 const byExaminations = (
   check: (newest: Examination, all: readonly Examination[], scene: Scene) => Finding,
 ): Check =>
@@ -82,7 +82,7 @@ export const policyWhole = byExaminations(({ version, outdated, record }) => {
       );
 });
 
-/** Not every node may reach the web; but one that saw another page has seen it. */
+/** Not every node can reach the web, so the newest examination that fetched a page decides. */
 export const policyOnPage = byExaminations((newest, all, scene) => {
   const { page, record, url } = all.find((one) => one.page !== 'unreachable') ?? newest;
   const more = { records: [record], remedy: [EXPORT_POLICY] };

@@ -1,4 +1,4 @@
-/** What the register shows: papers that are in force, work that was done, and cases that nobody has left lying. */
+/** Compliance checks on the register: papers are in force, required work was done, and no case is left open. */
 
 import { ELSEWHERE, EVERYBODY, readers, type Day } from '../../../register/entry.js';
 import { isDrill } from '../../../register/drills.js';
@@ -24,7 +24,7 @@ function wantedOf({ facts }: Scene, kind: EntryKind): readonly Wanted[] {
   }
 }
 
-/** Sorted once, because thousands of subscribers may each have an entry. Oldest first. */
+/** Indexes entries by site or subscriber once, as thousands of subscribers may each have one. Lookups give the oldest first. */
 function byWanted(
   entries: readonly EntryFacts[],
   kind: EntryKind,
@@ -43,7 +43,7 @@ function byWanted(
     [...(byName.get(site ?? subscriber) ?? []), ...ofAll].sort((a, b) => a.number - b.number);
 }
 
-/** @param stage that it must have reached; by default `held`, or the only one of a paper */
+/** @param stage the stage that an entry must have reached; by default `held`, or a paper's only stage */
 export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): readonly Finding[] {
   if (isDrill(kind)) return [named(kind, null, drillFinding(scene, kind))];
   const entries = entriesAt(scene, kind, firstStage(kind));
@@ -57,7 +57,7 @@ export function entryFindings(scene: Scene, kind: EntryKind, stage?: string): re
   });
 }
 
-/** The best entry of work that was signed off after a record and not held before a day; undefined if there is none. */
+/** The best finding among work entries signed after `leaf` and held on or after `day`; undefined if there are none. */
 export function workSince(scene: Scene, kind: EntryKind, leaf: number, day: Day): Finding | undefined {
   const later = entriesAt(scene, kind, firstStage(kind)).filter(
     ({ changed, from }) => changed > leaf && (from ?? day) >= day,
@@ -66,18 +66,21 @@ export function workSince(scene: Scene, kind: EntryKind, leaf: number, day: Day)
   return best && named(kind, null, best);
 }
 
-/** Of equally good ones the newest. @param findings oldest first */
+/**
+ * The best finding; the newest wins a tie.
+ * @param findings oldest first
+ */
 const bestOf = (findings: readonly Finding[]): Finding | undefined =>
   findings.toReversed().sort((a, b) => colours.indexOf(a.colour) - colours.indexOf(b.colour))[0];
 
-/** Those of a kind that have come so far, and were not taken back. */
+/** The entries of a kind that have reached `stage` and were not withdrawn. */
 export const entriesAt = (scene: Scene, kind: EntryKind, stage: string): readonly EntryFacts[] =>
   scene.facts.entries.filter((entry) => entry.kind === kind && hasReached(entry, stage)).filter(counts);
 
 const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
   stagesOf(kind).indexOf(stage) >= stagesOf(kind).indexOf(wanted);
 
-/** A paper ends when it is closed. Work that was closed counts if it was done. */
+/** A closed paper is no longer in force. Closed work still counts if its outcome is `done`. */
 const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
   closed === null || (outcome === 'done' && !isPaper(kind));
 
@@ -111,7 +114,7 @@ function judge(scene: Scene, entry: EntryFacts, stage: string): Finding {
     careFault(scene, entry) ??
     signatureFault(scene, entry);
   if (fault !== null) return fault;
-  // When it was due says nothing of work that has been done.
+  // The due date is irrelevant for completed work.
   if (isPaper(kind) && entry.due !== null && entry.due <= today + SOON)
     return due(entry, today, mending(scene, entry, '--due NEXT_DAY'));
   if (last !== null && last <= today + SOON)
@@ -123,7 +126,7 @@ function judge(scene: Scene, entry: EntryFacts, stage: string): Finding {
     : green(`held on ${dayText(from)}`, `${dayText(from)} に実施しました`, evidenceOf(scene, entry));
 }
 
-/** A last day that was named would end the renewed paper as it ended the old one. */
+/** Clears an explicit end date, which would otherwise also expire the renewed paper. */
 const renewalOptions = ({ kind, until }: EntryFacts): string =>
   [
     '--from DAY',
@@ -131,7 +134,7 @@ const renewalOptions = ({ kind, until }: EntryFacts): string =>
     ...(kind === 'taa-policy' ? [] : ['--file NEW_FILE']),
   ].join(' ');
 
-/** The beginning of a sentence about its validity: the day from which the period of its kind runs. */
+/** The opening of a finding about an entry's validity, naming the day from which its validity period runs. */
 function datedBy({ kind, from, filed = null }: EntryFacts): readonly [en: string, ja: string] {
   if (filed !== null && entryKinds[kind].days !== null && (from === null || from > filed + 1))
     return [`filed on ${dayText(filed)}, `, `${dayText(filed)} 登録、`];
@@ -147,15 +150,15 @@ function dateFault(scene: Scene, entry: EntryFacts): Finding | null {
     return !isPaper(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
       ? amber('it has no date, so its age is not known', '日付がなく、いつのものか分かりません', dating)
       : null;
-  // East of Greenwich, today is tomorrow for some hours.
+  // One day of tolerance, because the local date east of Greenwich can be ahead of the UTC date.
   if (from <= dayOf(scene.now) + 1) return null;
   const says = [`valid only from ${dayText(from)}`, `${dayText(from)} まで効力がありません`] as const;
   if (kind !== 'taa-policy') return red(...says, dating);
-  // Each version is two documents. A new one is announced while the last one holds.
+  // Each policy version has two documents. With more than two, an earlier version is in force while the new one is announced.
   return documents.length > 2 ? null : amber(...says, evidenceOf(scene, entry));
 }
 
-/** Whoever can give orders belongs to the department that is audited. */
+/** Anyone who can give orders belongs to the audited department, and so cannot be its auditor. */
 function auditorFault(scene: Scene, entry: EntryFacts): Finding | null {
   const person = scene.facts.people.find(({ name }) => name === entry.responsible);
   if (entry.kind !== 'business-audit' || person === undefined || person.role === 'auditor') return null;
@@ -166,7 +169,7 @@ function auditorFault(scene: Scene, entry: EntryFacts): Finding | null {
   );
 }
 
-/** Whether somebody looks after it, and those whom it is for can read it. */
+/** Checks that the entry has an active responsible person and that its intended readers may read it. */
 function careFault(scene: Scene, entry: EntryFacts): Finding | null {
   const { kind, responsible } = entry;
   const { readers: meant, demands } = entryKinds[kind];
@@ -212,7 +215,7 @@ function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof mendi
     : amber(`its next step is due on ${date}`, `期日は ${date} です`, more);
 }
 
-/** A plan with a day ahead is amber: an applicant has no results yet. */
+/** The finding for unfinished work. A future due date gives amber, because an applicant for accreditation has no results yet. */
 function notYet(scene: Scene, entry: EntryFacts, stage: string): Finding {
   const { kind, number } = entry;
   if (entry.closed !== null) return missing({ kind, site: null, subscriber: null });
@@ -221,7 +224,7 @@ function notYet(scene: Scene, entry: EntryFacts, stage: string): Finding {
   return red(`${entry.stage}, not ${stage} yet`, `段階は ${entry.stage} で、${stage} に達していません`, more);
 }
 
-/** There need not be any; each that is open is waited for. */
+/** Findings for an optional entry kind: green if no entry is open, otherwise one finding per open entry. */
 function openCases(scene: Scene, kind: EntryKind, entries: readonly EntryFacts[]): readonly Finding[] {
   const open = entries.filter(({ closed }) => closed === null);
   if (open.length === 0) {

@@ -1,4 +1,4 @@
-/** What state and log show of what subscribers were told and given. */
+/** Compliance checks on notice periods, subscribers' access and the delivery of monthly reports. */
 
 import { beginningOf, formatMonth, monthAt } from '../../../time/month.js';
 import { NS_PER_S, DAY_S } from '../../../time/types.js';
@@ -22,7 +22,7 @@ import { deliveryAttempts, deliveryKey, noSubscriber } from './notices.js';
 
 const daysOf = (ns: bigint): number => Math.floor(Number(ns / NS_PER_S) / DAY_S);
 
-/** The criteria name no number. With less, nobody could move to another service. */
+/** The criteria give no number. With less notice, a subscriber could not move to another service. */
 const LEAST_TERMINATION_DAYS = 30;
 
 export const noticePeriodsEnforced = sinceVersion6((scene) => {
@@ -45,10 +45,10 @@ export const noticePeriodsEnforced = sinceVersion6((scene) => {
   ];
 });
 
-/** Of registrations and reports. */
+/** How many recent registration and report records are read. */
 const LATEST = 256;
 
-/** Whom a subscriber names, of its own staff or not, fetches its audits, the clock's state and the documents for subscribers. */
+/** Each subscriber needs a registered person (staff or not) who can fetch its audits, the clock state and its documents. */
 export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
   const all = subscribersOf(facts);
   if (all.length === 0) return [noSubscriber];
@@ -78,7 +78,7 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
   ];
 });
 
-/** Reports are made on their day, and confirmed and sent soon after. */
+/** The time allowed after the report day for confirming and sending the reports. */
 const REPORT_GRACE = 2 * DAY_S;
 
 export const reportsDelivered = sinceVersion6((scene) => {
@@ -94,7 +94,7 @@ export const reportsDelivered = sinceVersion6((scene) => {
   const confirmed = confirmedReports(scene, name);
   const { delivered } = deliveryAttempts(scene);
   const lacking = owed.filter((id) => !confirmed.has(id));
-  // Its notice is the record behind the one that confirms it.
+  // A report's notice is the leaf directly after its confirmation.
   const untold = [...confirmed].filter(
     ([id, { leaf }]) => owed.includes(id) && !delivered.has(deliveryKey(leaf + 1, id)),
   );
@@ -129,14 +129,14 @@ export const reportsDelivered = sinceVersion6((scene) => {
   ];
 });
 
-/** Those with a device that was registered before then. One that is not among the latest registrations is taken to be. */
+/** Subscribers with a device registered before `time`. Devices missing from the latest registrations are assumed to be older. */
 function subscribersBefore({ facts, past }: Scene, time: number): readonly string[] {
   const later = past.records({ type: 'registration' }, LATEST).filter((record) => record.time >= time);
   const young = new Set(later.map(({ fields }) => fields('registration').device));
   return subscribersOf({ ...facts, devices: facts.devices.filter(({ id }) => !young.has(id)) });
 }
 
-/** By subscriber, the first: a correction that is under way does not undo it. A single node confirms its own. */
+/** Each subscriber's first confirmed report, which a pending correction does not undo. A one-node cluster confirms its own. */
 function confirmedReports({ facts, past }: Scene, month: string): ReadonlyMap<string, PastRecord> {
   const type = facts.members.length === 1 ? 'report' : 'reportConfirmed';
   const records = past.records({ type }, LATEST + 3 * subscribersOf(facts).length);

@@ -1,13 +1,13 @@
 /**
- * The Japanese accreditation criteria for Time Assessment Authorities. O1.5 is number 1-5 of the operational criteria; H is the
- * obligation in a heading. The titles are ours: the published text is the authority. Which entries a row needs, the table of kinds says.
+ * The Japanese accreditation criteria for Time Assessment Authorities. O1.5 is number 1-5 of the operational criteria; H is the obligation
+ * in a heading. The titles are paraphrases; the published text is authoritative. `entryKinds` says which entries a row needs.
  */
 
 import { entryKindNames, entryKinds } from '../../../register/kinds.js';
 import type { CheckName } from '../checks/index.js';
 import type { Part, Row, Scheme } from '../scheme.js';
 
-/** For these, an audit that was only held is not enough. */
+/** These rows require that the business audit was disclosed, not merely held. */
 const disclosed = ['O6 H', 'O6.4'];
 
 const entriesFor = (id: string): Row['entries'] =>

@@ -32,7 +32,7 @@ export interface Clocks {
 
 export const clocks = route<Nothing, Clocks>('clocks');
 
-/** One comparison with a reference, or all within a step. */
+/** One comparison with a reference, or the aggregate of all comparisons in a step. */
 export interface ClockPoint {
   /** Unit: POSIX ms. */
   readonly at: number;
@@ -57,7 +57,7 @@ export interface ClockPast extends PastAnswer {
   readonly clocks: readonly { readonly node: string; readonly points: readonly ClockPoint[] }[];
   /** Newest first. */
   readonly events: readonly ClockEvent[];
-  /** The period has older ones, too. */
+  /** True if the period also has older events. */
   readonly hasMoreEvents: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What nodes record about their clocks, in words. The records hold codes and nanoseconds. */
+/** Turns the codes and nanosecond values of clock records into readable sentences. */
 
 import { length } from '../format.js';
 import { translated, type Language } from '../language.js';
@@ -150,7 +150,7 @@ export const eventText = (sentences: Sentences, code: string, language: Language
     code,
   );
 
-/** A node's own English detail, without the raw counter readings that prove it. Those stay in the fields of the record. */
+/** Shortens a node's English detail text by removing raw counter readings, which remain in the record's fields. */
 export const detailText = (detail: string): string =>
   detail
     .replace(/: by it, TAI − mono is in \[[^\]]*\] ns, but it must be in \[[^\]]*\] ns/g, '')

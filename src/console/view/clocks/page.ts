@@ -1,4 +1,4 @@
-/** Clocks: all nodes side by side or one alone, now and in the past, their sources, and what happened to them. */
+/** The Clocks page: current state, history, sources and events of all nodes or of one. */
 
 import { stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, signed, span, time } from '../format.js';
@@ -44,7 +44,7 @@ export function open(visit: Visit): void {
   const live = visit.live(load, (answer) => clocksView(answer, node, past, choose, visit.language), 2_000);
 }
 
-/** @param node empty: all */
+/** @param node the selected node, or empty for all */
 export function clocksView(
   { nodes, limits }: Clocks,
   node: string,

@@ -1,9 +1,9 @@
-/** The page of a laboratory. Only its own console answers these routes (src/lab/lab-console.ts). */
+/** The API of the laboratory page. Only a laboratory's console serves these routes (src/lab/lab-console.ts). */
 
 import { route, type Nothing } from '../api.js';
 import type { InBoth } from '../language.js';
 
-/** Where each lever is: one that was pulled gives its place to the one that undoes it. */
+/** The slot of each control on the page. A control shares its slot with the one that undoes it. */
 export const leverPlaces = {
   'stop-node': 'node',
   'start-node': 'node',
@@ -21,49 +21,49 @@ export type Lever = keyof typeof leverPlaces;
 
 export interface Offer {
   readonly lever: Lever;
-  /** Why it cannot be pulled now. */
+  /** Why the control cannot be used now; null if it can. */
   readonly hindrance: InBoth<string> | null;
 }
 
 export interface Story {
   /**
-   * `misled`: certificates go on, by a false reference. `stopped`: rightly, nothing is issued. `wrong`: something happened that must not.
-   * `overtaken`: by the next lever.
+   * `misled`: certificates continue, based on a false reference. `stopped`: issuance has stopped, as it should. `wrong`: something
+   * forbidden happened. `overtaken`: another control was used first.
    */
   readonly ending: 'watching' | 'goesOn' | 'misled' | 'stopped' | 'wrong' | 'overtaken';
   readonly sentences: readonly InBoth<string>[];
 }
 
 export interface Told extends Story {
-  /** Counts the pulls. */
+  /** A sequence number that counts the uses of controls. */
   readonly number: number;
   readonly lever: Lever;
 }
 
 export interface SceneNode {
   readonly name: string;
-  /** `searching` and `held` are said of its clock. `alone`: it has no leader. */
+  /** `searching` and `held` describe the node's clock; `alone` means that it has no leader. */
   readonly state: 'leads' | 'follows' | 'alone' | 'searching' | 'held' | 'silent' | 'stopped';
 }
 
 export interface SceneTsa {
   readonly name: string;
   readonly mayIssue: boolean;
-  /** Number of its newest one. */
+  /** The number of the TSA's newest certificate. */
   readonly certificate: number | null;
-  /** As last measured, with its unit. */
+  /** The last measured offset, formatted with its unit. */
   readonly offset: string | null;
 }
 
 export interface Scene {
-  /** UTC label by the clock of a node; null while none serves. */
+  /** A UTC label from a node's clock; null while no clock serves time. */
   readonly time: string | null;
   readonly isReferenceMoved: boolean;
   readonly isLinkCut: boolean;
   readonly nodes: readonly SceneNode[];
   readonly honest: SceneTsa;
   readonly wrong: SceneTsa;
-  /** Why nothing will be issued until a lever is pulled. */
+  /** Why no certificate will be issued until a control is used. */
   readonly obstacle: InBoth<string> | null;
   readonly offers: readonly Offer[];
   /** Newest first. */

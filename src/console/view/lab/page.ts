@@ -1,4 +1,4 @@
-/** The page of a laboratory: what it does now, its levers, and what came of each. */
+/** The laboratory page: the current state, the fault-injection controls, and the narration of their effects. */
 
 import { h, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -55,7 +55,7 @@ function view(scene: Scene, language: Language, onPull: OnPull): Child {
   ];
 }
 
-/** The newest story stands below its lever, where a phone shows it too; also when that lever is gone, as the release is once it has worked. */
+/** The newest narration appears below its control, where it is visible on a phone, even if the control itself has disappeared. */
 function levers({ offers, stories: [newest] }: Scene, language: Language, onPull: OnPull): readonly Tag[] {
   const shown = [...offers, ...(newest === undefined ? [] : [newest])];
   return [...new Set(shown.map(({ lever }) => leverPlaces[lever]))].map((place) => {
@@ -79,7 +79,7 @@ function service({ honest, obstacle, stories, isReferenceMoved }: Scene, languag
   return said('warn', obstacle === null ? say.pausing : say.stopped);
 }
 
-/** One that cannot be pulled keeps the focus, and says why when it is tried. */
+/** A control's button. An unavailable one stays focusable, and explains why when it is pressed. */
 const handle = ({ lever, hindrance }: Offer, language: Language, onPull: OnPull): Tag =>
   h(
     'button',

@@ -27,7 +27,7 @@ const tones: Readonly<Record<SceneNode['state'], Tone>> = {
 };
 
 const text = ([x, y]: Point, kind: string, content: string): Tag =>
-  // The space parts the texts for those who hear them.
+  // The space separates the texts for screen readers.
   h('text', { x, y, class: kind }, `${content} `);
 
 const line = ([x1, y1]: Point, [x2, y2]: Point, isWhole: boolean): Tag =>

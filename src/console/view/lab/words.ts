@@ -1,4 +1,4 @@
-/** The fixed words of the laboratory's page. What a lever did is told by the laboratory (src/lab/stories.ts). */
+/** The fixed messages of the laboratory page. The effects of controls are narrated by src/lab/narration.ts. */
 
 import { inBoth, type InBoth } from '../language.js';
 

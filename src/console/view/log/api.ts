@@ -1,4 +1,4 @@
-/** The Log page and its server. */
+/** The API of the Log page. */
 
 import { fileRoute, route, type Nothing } from '../api.js';
 
@@ -6,7 +6,7 @@ import { fileRoute, route, type Nothing } from '../api.js';
 export const filterNames = ['type', 'device', 'node', 'person', 'until'] as const;
 export type Filter = Readonly<Record<(typeof filterNames)[number], string>>;
 
-/** What can be asked for. */
+/** The values that the filters offer. */
 export interface Known {
   readonly types: readonly string[];
   readonly nodes: readonly string[];
@@ -17,7 +17,7 @@ export interface Known {
 export interface LogRecord {
   readonly leaf: number;
   readonly type: string;
-  /** What every record of this type says, in English; empty for a type of a later program. */
+  /** The English description of the record type; empty for an unknown type. */
   readonly says: string;
   /** Null before the cluster had a time. */
   readonly time: string | null;
@@ -28,7 +28,7 @@ export interface LogRecord {
 /** Bytes are Base64. */
 export interface Proof {
   readonly genesis: string;
-  /** The person named the genesis; otherwise it is that of the node whose word is to be verified. */
+  /** True if the user supplied the genesis; otherwise it comes from the node that is being verified. */
   readonly isOwnGenesis: boolean;
   readonly checkpoint: string;
   readonly members: string;
@@ -49,14 +49,14 @@ export type ProofVerdict =
 
 export const known = route<Nothing, Known>('log/known');
 
-/** Newest first. `end` and `older`: the leaf behind the last one looked at; 0 for the end of the log, and for none. */
+/** Finds records, newest first. `end` is the exclusive upper leaf (0: the end of the log); `older` is the next page's `end` (0: none). */
 export const findRecords = route<
   Filter & { readonly end: number },
   {
     readonly records: readonly LogRecord[];
     readonly older: number;
     readonly size: number;
-    /** `until` is no time. The page stays, so that it can be corrected. */
+    /** Set if `until` is not a valid time. The form stays visible, so that the user can correct it. */
     readonly fault?: true;
   }
 >('log/find');

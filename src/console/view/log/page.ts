@@ -1,4 +1,4 @@
-/** The log: the newest records that fit, or with `leaf` one of them. */
+/** The Log page: the newest matching records, or a single record if the `leaf` parameter is given. */
 
 import { count, time } from '../format.js';
 import { h, type Child } from '../html.js';
@@ -17,14 +17,14 @@ const numberIn = (text = ''): number | null => (/^\d{1,15}$/.test(text) ? Number
 const given = (values: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
 
-/** Nothing is looked for before it is sent, so that a list can be gone through with the keyboard. */
+/** The search runs only on submit, so that the options can be browsed with the keyboard. */
 function filterForm(visit: Visit, names: Known, filter: Filter, isSubscriber: boolean): Child {
   const say = words[visit.language];
   const choice = (
     name: keyof Filter,
     options: readonly (readonly [value: string, text: string])[],
   ): Child => {
-    // A node that has left, or a device that was taken back, is still in the log.
+    // A removed node or a deregistered device still appears in the log.
     const isListed = filter[name] === '' || options.some(([value]) => value === filter[name]);
     const all = [
       ...(isSubscriber ? [] : [['', say.any]]),
@@ -93,12 +93,12 @@ function openList(visit: Visit): void {
   const asked = Object.fromEntries(filterNames.map((name) => [name, visit.params[name] ?? ''])) as Filter;
   const end = numberIn(visit.params['end']) ?? 0;
   const isNewest = end === 0 && asked.until === '';
-  // Only on request: rows that move cannot be read, and take the focus away with them.
+  // New records are followed only on request, because moving rows are hard to read and lose the focus.
   const follows = isNewest && visit.params['follow'] === 'yes';
   let loaded: Known | undefined;
   const load = async () => {
     const names = (loaded ??= await visit.ask(known, {}));
-    // A subscriber's person asks device by device.
+    // A subscriber must query one device at a time.
     const filter =
       isSubscriber && asked.device === '' ? { ...asked, device: names.devices[0]?.id ?? '' } : asked;
     const found =

@@ -1,4 +1,4 @@
-/** One record: what it says, and whether this browser finds it in the signed log. */
+/** The view of a single record, including the in-browser verification of its inclusion proof. */
 
 import { count } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
@@ -11,7 +11,7 @@ import { words } from './words.js';
 
 type Checked =
   | { readonly is: 'awaited' }
-  /** Without a majority nothing is signed, and the record is still to be read. */
+  /** No proof is available, for example without a majority. The record is still shown. */
   | { readonly is: 'missing'; readonly why: string }
   | { readonly is: 'judged'; readonly verdict: ProofVerdict; readonly isOwnGenesis: boolean };
 

@@ -1,4 +1,4 @@
-/** A record in sentences. */
+/** Describes a log record in readable sentences. */
 
 import { stateText } from '../clock-state.js';
 import { anomalies, detailText, eventText, transitionReasons } from '../clocks/events.js';
@@ -26,7 +26,7 @@ const references = [
   'recovery',
 ];
 
-/** Fields that say which case of its type a record is. */
+/** Fields that distinguish the cases within a record type. */
 const particulars = ['kind', 'cause', 'change', 'name', 'month', 'detail'];
 
 const spaced = (sentences: readonly Child[], language: Language): Child =>
@@ -93,7 +93,7 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
   );
 }
 
-/** How it came into the log, and how long it stays. */
+/** Describes who recorded the record and when, what it refers to, and how long it is kept. */
 export function circumstances(
   { fields, time: at }: LogRecord,
   years: number | null,

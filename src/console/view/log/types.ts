@@ -1,4 +1,4 @@
-/** The types of records for people. In English a type says what its entry in the catalogue says (src/authority/records.ts). */
+/** Display names of the record types. The English descriptions come from the catalogue (src/authority/records.ts). */
 
 import type { Language } from '../language.js';
 

@@ -10,7 +10,7 @@ export interface Member {
   readonly clock: ClockNow | null;
 }
 
-/** Between two members. `unknown`: neither of them has told. */
+/** The link between two members; `unknown` if neither has reported on it. */
 export interface Link {
   readonly between: readonly [string, string];
   readonly state: 'up' | 'down' | 'unknown';
@@ -30,7 +30,7 @@ export type Concern =
   | { readonly kind: 'fragile'; readonly sites: readonly string[] }
   | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
   | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
-  /** Nodes that say the same, apart from names and numbers. */
+  /** Nodes whose messages differ only in names and numbers. */
   | { readonly kind: 'impaired' | 'warning'; readonly sayings: readonly NodeSaying[] }
   /** Within the last day. `last` is the time of the newest, and `jumpNs` the largest difference that a record names. */
   | {
@@ -41,7 +41,7 @@ export type Concern =
     }
   | { readonly kind: 'matter'; readonly matter: Matter }
   | { readonly kind: 'incidents' | 'doubts'; readonly count: number; readonly newest: readonly Matter[] }
-  /** What the node could not tell. */
+  /** Information that the node could not provide. */
   | { readonly kind: 'untold'; readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' }
   | {
       readonly kind: 'devices';
@@ -52,7 +52,7 @@ export type Concern =
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };
 
-/** Those with `own` are for subscribers, who see their own devices and not the cluster. */
+/** The `own…` verdicts are for subscribers, who see only their own devices. */
 export type Verdict =
   | 'noMajority'
   | 'noTime'
@@ -78,9 +78,9 @@ export interface Overview {
   readonly limits: ClockLimits | null;
   readonly devices: { readonly all: number; readonly issuing: number };
   readonly records: number;
-  /** The gravest first. */
+  /** The most serious first. */
   readonly concerns: readonly Concern[];
-  /** For a subscriber, what is planned or over; the newest first. */
+  /** A subscriber's planned or ended matters, newest first. */
   readonly otherMatters: readonly Matter[];
 }
 

@@ -1,4 +1,4 @@
-/** Overview: is all well, and if not, who has to do what. */
+/** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
 import { stateBadge, stateText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, deviceTones } from '../devices.js';
@@ -76,7 +76,7 @@ export function overviewView(shown: Overview, language: Language): Child {
 const listed = (items: readonly Child[], comma: string): Child =>
   items.map((item, i) => [i > 0 && comma, item]);
 
-/** Of a subscriber's matters that are planned or over, so many are shown without a click. */
+/** How many of a subscriber's planned or ended matters are shown before the list is expanded. */
 const FIRST_MATTERS = 5;
 
 function matterList(matters: readonly Matter[], language: Language): Child {
@@ -119,7 +119,7 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
 
 const inEnglish = (says: string): Tag => h('span', { lang: 'en' }, theirs(says));
 
-/** The first is shown. The others are there if their numbers differ. */
+/** The other nodes' messages, collapsed; shown only if they differ from the first. */
 const otherSayings = ([first, ...others]: readonly NodeSaying[], language: Language): Child =>
   others.some(({ says }) => says !== first?.says) &&
   h(
@@ -214,7 +214,7 @@ function clockItem({ name, clock }: Member, limits: ClockLimits | null, language
 /** Powers of ten that a gauge covers. */
 const DECADES = 3.5;
 
-/** It says nothing that the text beside it does not. */
+/** The gauge is hidden from screen readers, because it only repeats the adjacent text. */
 function gauge(bound: number | null, { alarm, stop }: ClockLimits): Tag {
   const place = (ns: number): string =>
     `${Math.min(100, Math.max(2, 94 + (94 * Math.log10(ns / stop)) / DECADES)).toFixed(1)}%`;

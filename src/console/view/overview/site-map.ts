@@ -11,7 +11,7 @@ const MOST_LETTERS = 16;
 
 function placeOf(index: number, count: number): { readonly x: number; readonly y: number } {
   const angle = (2 * Math.PI * index) / count + (count === 2 ? Math.PI / 2 : 0);
-  // With an odd number nobody stands at the bottom.
+  // With an odd number of members, none is at the very bottom of the ring.
   const lowest = count % 2 === 1 ? Math.cos(Math.PI / count) : 1;
   const down = count <= 2 ? 0.5 : (1 - Math.cos(angle)) / (1 + lowest);
   return { x: Math.round(WIDTH / 2 + 130 * Math.sin(angle)), y: Math.round(62 + (HEIGHT - 124) * down) };

@@ -1,4 +1,4 @@
-/** The page of register and compliance, and its server. */
+/** The API of the Register and compliance page. */
 
 import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
 import type { InBoth } from '../language.js';
@@ -11,11 +11,11 @@ export interface Waiting {
   readonly approvedBy: readonly string[];
   readonly approvers: readonly string[];
   readonly missing: number;
-  /** Null if it was given before the cluster had a time: it lapses as soon as there is one. */
+  /** When the order expires. Null if it was given before the cluster had a time; it then expires as soon as there is one. */
   readonly until: string | null;
 }
 
-/** What a waiting order says, after its signature was checked. */
+/** The content of a waiting order whose signature has been verified. */
 export interface Seen {
   readonly sha256: string;
   /** Why the cluster would refuse it if it were approved now. */
@@ -28,7 +28,7 @@ export interface Seen {
   }[];
 }
 
-/** From the most urgent. */
+/** Most urgent first. */
 export const standings = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete'] as const;
 
 export interface Entry {
@@ -75,7 +75,7 @@ export interface Criteria {
   /** Of the last record; null while the cluster has never known the time. */
   readonly time: string | null;
   readonly sections: readonly { readonly title: InBoth<string>; readonly rows: readonly Criterion[] }[];
-  /** Each thing that is not green once, in the order in which it has to be done. */
+  /** The distinct findings that are not green, in the order in which to fix them. */
   readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];
 }
 
@@ -88,7 +88,7 @@ export const openEntries = route<
 export const criteria = route<Nothing, Criteria>('register/criteria');
 export const documentFile = fileRoute<{ readonly hash: string; readonly name: string }>('register/document');
 
-/** Nothing is signed but the order with this hash, which the page has shown. */
+/** Signs only if the order has this hash, which is that of the order shown on the page. */
 export const approve = orderRoute<{ readonly order: number; readonly sha256: string }>('register/approve');
 export const reject = orderRoute<{ readonly order: number; readonly reason: string }>('register/reject');
 export const withdraw = orderRoute<{ readonly order: number; readonly reason: string }>('register/withdraw');

@@ -1,4 +1,4 @@
-/** Orders that wait: what each would change, and the votes that this person can give. */
+/** The card of waiting orders: what each would change, and the votes that the user can cast. */
 
 import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
@@ -9,7 +9,7 @@ import { approve, reject, withdraw, type Seen, type Waiting } from './api.js';
 import { words } from './words.js';
 
 export interface Shown extends Waiting {
-  /** Or why it cannot be shown. */
+  /** The order's content, or the reason why it cannot be shown. */
   readonly seen: Seen | string;
 }
 

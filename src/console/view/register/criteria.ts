@@ -1,4 +1,4 @@
-/** The criteria: what is to be done, and each with its evidence. */
+/** The cards that show the open compliance tasks, and each criterion with its evidence. */
 
 import { h, theirs, type Child } from '../html.js';
 import type { Language } from '../language.js';
@@ -97,7 +97,7 @@ export function tasksCard({ tasks }: Criteria, language: Language): Child {
     ),
   );
   const others = tasks.filter(({ isPaper }) => !(isPaper && isTogether));
-  // The same remedy at three nodes is said once.
+  // Consecutive tasks with the same remedy show it only once.
   const items = others.map((task, at) =>
     findingItem(
       others[at + 1]?.remedy.join() === task.remedy.join() ? { ...task, remedy: [] } : task,

@@ -38,7 +38,7 @@ import { words } from './words.js';
 const views = ['todo', 'criteria', 'entries'] as const;
 
 const EVERY_MS = 5_000;
-/** To judge the criteria takes some hundred questions to a node. */
+/** Evaluating the criteria takes a few hundred calls to a node. */
 const JUDGE_EVERY_MS = 60_000;
 
 const tones = {
@@ -110,7 +110,7 @@ function summary({ language }: Visit, waiting: number, due: number, judged: Crit
   ]);
 }
 
-/** Most criteria ask for papers, so every new cluster begins red. That is no fault, and a newcomer is told so. */
+/** Explains to newcomers that a new cluster is expected to be red, because most criteria require papers. */
 export function whyRed({ tasks }: Criteria, laboratory: boolean, language: Language): Child {
   const say = words[language].whyRed;
   const papers = tasks.filter(({ isPaper }) => isPaper).length;
@@ -118,7 +118,7 @@ export function whyRed({ tasks }: Criteria, laboratory: boolean, language: Langu
   return papers > 1 && banner('quiet', say.papers(papers), h('p', {}, say.papersWhy));
 }
 
-/** An order is looked at once, and again after another one has gone, which may have changed what it would change. */
+/** Caches each order's content. The cache is cleared when an order leaves the list, as that may alter what the others change. */
 function orderLoader(visit: Visit): () => Promise<readonly Shown[]> {
   const seen = new Map<number, Seen>();
   return async () => {
@@ -139,7 +139,7 @@ export function open(visit: Visit): void {
   const say = words[language];
   const loadOrders = orderLoader(visit);
   let view = views.find((name) => name === visit.params['view']) ?? 'todo';
-  /** Or why not; null until the first answer. Orders do not wait for it. */
+  /** The evaluated criteria or an error message; null until the first answer. Orders are shown without waiting for it. */
   let judged: Criteria | string | null = null;
   let judgeAt = 0;
   const judge = async (): Promise<void> => {

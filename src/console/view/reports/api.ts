@@ -1,4 +1,4 @@
-/** The page of monthly reports and notices, and its server. A subscriber's person gets their own. */
+/** The API of the Reports and notices page. Subscribers get only their own. */
 
 import { fileRoute, route, type Nothing } from '../api.js';
 
@@ -19,7 +19,7 @@ export interface Notice {
   readonly device: { readonly id: string; readonly name: string } | null;
   readonly subject: string;
   readonly text: string;
-  /** None: everybody. */
+  /** Empty if the notice is for all subscribers. */
   readonly subscribers: readonly string[];
 }
 
@@ -29,7 +29,7 @@ export const formats = ['pdf', 'html', 'csv', 'cbor', 'receipt'] as const;
 /** Newest first. */
 export const listReports = route<Nothing, readonly Report[]>('reports/list');
 
-/** The newest ones, as this subscriber reads them; with an empty one those to anybody, in English. */
+/** The newest notices as the subscriber reads them. An empty `subscriber` gives the notices to anybody, in English. */
 export const listNotices = route<
   { readonly subscriber: string },
   { readonly notices: readonly Notice[]; readonly hasMore: boolean }

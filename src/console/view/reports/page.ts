@@ -1,4 +1,4 @@
-/** What subscribers are given: each monthly report and each notice is one click. */
+/** The Reports and notices page, which lists what subscribers have been sent. */
 
 import { time } from '../format.js';
 import { h, theirs, type Child } from '../html.js';
@@ -19,7 +19,7 @@ import type { Visit } from '../visit.js';
 import { formats, listNotices, listReports, reportFile, type Notice, type Report } from './api.js';
 import { words } from './words.js';
 
-/** A year of one subscriber. */
+/** The number of reports shown at first: a year's worth for one subscriber. */
 const FIRST_REPORTS = 12;
 
 export function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
@@ -97,7 +97,7 @@ export function open(visit: Visit): void {
   const isSubscriber = visit.session.role === 'subscriber';
   let subscriber = isSubscriber ? '' : (visit.params['subscriber'] ?? '');
   let most = FIRST_REPORTS;
-  // To find all reports costs a node more than a page should ask again and again.
+  // The report list is loaded only once, because it is expensive for a node.
   let loaded: readonly Report[] | undefined;
   const choose = (chosen: string): void => {
     subscriber = chosen;

@@ -19,7 +19,7 @@ export interface DeviceDetails extends Device {
   readonly interval: number;
   readonly lease: number;
   readonly stop: { readonly reason: string; readonly leaf: number; readonly acknowledged: boolean } | null;
-  /** By the cluster. */
+  /** The cluster's time. */
   readonly now: string;
 }
 
@@ -54,7 +54,7 @@ export interface DevicePast extends PastAnswer {
   readonly points: readonly AuditPoint[];
   /** The newest of the period, newest first. */
   readonly audits: readonly Audit[];
-  /** Those in force that touch the period, or name this device; the newest first. */
+  /** The doubts in force that overlap the period or name this device, newest first. */
   readonly doubts: readonly (Matter & { readonly period: Period })[];
   /** False: the cluster does not know all doubts, so a certificate without a mark may be in doubt, too. */
   readonly areDoubtsKnown: boolean;

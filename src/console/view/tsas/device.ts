@@ -1,4 +1,4 @@
-/** One TSA: how it stands, its history, and the orders about it. */
+/** The page of one TSA: its status, its audit history, and the orders to stop or release it. */
 
 import { deviceAdvice, deviceBadge, deviceTones, deviceWords, foundText, isTroubled } from '../devices.js';
 import { count, length, momentText, signed, span, time } from '../format.js';
@@ -125,7 +125,7 @@ export function standing(details: api.DeviceDetails, language: Language, isOfSub
   ];
 }
 
-/** More are drawn in the plot, and marked in the table. */
+/** Further doubts get no banner, but still appear in the plot and the table. */
 const MOST_BANNERS = 3;
 
 const doubtBanners = (doubts: api.DevicePast['doubts'], language: Language): Child =>

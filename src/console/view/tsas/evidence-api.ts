@@ -1,11 +1,11 @@
-/** The questions of the page of evidence. The words of an answer come from the server, which has them from src/verify/answer. */
+/** The API of the evidence page. The server supplies the wording of an answer, from src/verify/answer. */
 
 import { fileRoute, route } from '../api.js';
 import type { Device } from '../devices.js';
 import type { InBoth } from '../language.js';
 import type { Tone } from '../parts.js';
 
-/** `at` as a person writes a time. */
+/** `at` is a time as the user typed it. */
 export type Moment = { readonly device: string; readonly at: string };
 
 export interface Evidence {

@@ -1,4 +1,4 @@
-/** What a court asks about one moment of one TSA. */
+/** The evidence page: whether one TSA was certified and permitted to issue at a given moment. */
 
 import { foundText } from '../devices.js';
 import { time } from '../format.js';

@@ -1,4 +1,4 @@
-/** All TSAs, those in trouble first. */
+/** The searchable list of TSAs, with those that need attention first. */
 
 import { deviceBadge, deviceStates, deviceWords, foundText, type Device } from '../devices.js';
 import { count, span } from '../format.js';
@@ -9,7 +9,7 @@ import type { Visit } from '../visit.js';
 import { devices } from './api.js';
 import { words } from './words.js';
 
-/** Rows at a time: what is drawn does not grow with the number of devices. */
+/** Rows per page, so that rendering does not grow with the number of devices. */
 const PAGE = 50;
 
 export interface Filter {
@@ -35,7 +35,7 @@ export function openList(visit: Visit): void {
 
 const byName = new Intl.Collator('en', { numeric: true });
 
-/** Input methods type capitals and full-width letters. */
+/** Normalises search text, because input methods may type capitals and full-width letters. */
 const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 function matching(all: readonly Device[], { text, state }: Filter): readonly Device[] {

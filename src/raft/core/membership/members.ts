@@ -28,7 +28,7 @@ export class Members {
   /** How this node itself takes part. */
   readonly standing: Standing;
   readonly priority: number;
-  /** Some voter's incarnation is not recorded yet: the cluster is being born. */
+  /** Whether some voter's incarnation is not recorded yet, which happens only during bootstrap. */
   readonly unbound: boolean;
   readonly #voters = new Map<NodeId, Voter>();
   readonly #learners = new Map<NodeId, Learner>();

@@ -46,12 +46,12 @@ export class MembershipLog {
     return last;
   }
 
-  /** In effect. */
+  /** The membership in effect. */
   get members(): Members {
     return this.#last.members;
   }
 
-  /** Of the last one known to be committed. */
+  /** The last membership that is known to be committed. */
   get stableMembers(): Members {
     const [first] = this.#held;
     assert(first !== undefined, 'there is always a membership');
@@ -63,12 +63,12 @@ export class MembershipLog {
     return this.#held.some(({ members }) => members.standing === 'voter' || members.standing === 'witness');
   }
 
-  /** Entry of the one in effect. */
+  /** The index of the entry that carries the membership in effect. */
   get index(): LogIndex {
     return this.#last.index;
   }
 
-  /** The last one known to be committed. */
+  /** The last membership that is known to be committed. */
   get stable(): MembershipAt {
     const { membership } = this.stableMembers;
     return { index: this.#held[0]?.index ?? this.index, membership };

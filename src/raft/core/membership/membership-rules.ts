@@ -63,8 +63,8 @@ function priorityOf(member: Voter | Learner): number {
 }
 
 /**
- * Whether these bytes are a membership that a log may hold. Checked before an entry of another node is taken: what the log
- * holds is believed, so that one wrong entry would end this node, and again at every start.
+ * Whether these bytes are a valid membership. Checked before another node's entry is appended: the log is trusted when it is read back, so
+ * one invalid entry would stop this node at every start.
  */
 export function isMembership(bytes: Uint8Array): boolean {
   try {
@@ -112,7 +112,7 @@ export function problemOfChange(from: Membership, target: MembershipTarget): str
 
 export type StagingLearner = Extract<Learner, { kind: 'staging' }>;
 
-/** What a staging learner becomes, in place of the voter that it replaces, if that is still one. */
+/** The target in which a staging learner has become a voter, and the voter that it replaces is gone. */
 export function promoting(from: MembershipTarget, learner: StagingLearner): MembershipTarget {
   const { id, site, incarnation, becomes } = learner;
   const { kind, priority, replaces } = becomes;
@@ -126,14 +126,14 @@ export function promoting(from: MembershipTarget, learner: StagingLearner): Memb
 export const findMember = ({ voters, learners }: MembershipTarget, id: string): Voter | Learner | undefined =>
   voters.find((voter) => voter.id === id) ?? learners.find((learner) => learner.id === id);
 
-/** Voters of `target` that are none in `from`. */
+/** The voters of `target` that are not voters in `from`. */
 export const newVoters = (from: Membership, target: MembershipTarget): readonly Voter[] =>
   target.voters.filter((voter) => !from.voters.some((known) => known.id === voter.id));
 
 const sameVoters = (a: readonly Voter[], b: readonly Voter[]): boolean =>
   a.length === b.length && a.every(({ id }) => b.some((other) => other.id === id));
 
-/** The first step from a membership that is not joint to `target`: joint if the voters differ, else already the last. */
+/** The first step from a non-joint membership to `target`: a joint membership if the voters differ, otherwise the target itself. */
 export function firstStep(from: Membership, target: MembershipTarget): Membership {
   const { voters, learners } = target;
   if (!sameVoters(from.voters, voters)) {
@@ -143,7 +143,7 @@ export function firstStep(from: Membership, target: MembershipTarget): Membershi
   return { voters, learners, outgoing: null, retired: retiring(from.retired, from, target) };
 }
 
-/** Out of a joint membership. */
+/** The membership that follows a joint one: only its incoming voters remain. */
 export function leaveJoint(joint: Membership): Membership {
   const { voters, outgoing, learners, retired } = joint;
   const before = { voters: outgoing ?? [], learners: [] };

@@ -161,7 +161,7 @@ export function settleChange(state: CoreState): void {
   } else if (state.leading === null || state.term !== change.term) say({ status: 'unknown' });
 }
 
-/** A learner answered: how far has it come, and may it vote now? */
+/** Called when a learner answers: updates its progress, and promotes it to a voter if it has caught up. */
 export function tendLearner(state: CoreState, leading: Leading, peer: Progress): void {
   const learner = state.memberships.members.learner(peer.id);
   if (learner === undefined) return;
@@ -172,7 +172,7 @@ export function tendLearner(state: CoreState, leading: Leading, peer: Progress):
   if (unfit(state, leading, target) === null) begin(state, leading, target, null);
 }
 
-/** Reports staging learners that do not catch up. They are not promoted; whoever added them decides. */
+/** Reports staging learners that do not catch up. They are not promoted; the operator decides what to do. */
 export function reportBehind(state: CoreState, leading: Leading): void {
   const { learners } = state.memberships.members.membership;
   for (const { id, kind } of learners) {

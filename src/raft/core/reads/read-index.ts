@@ -1,4 +1,4 @@
-/** What the roles do for linearizable reads; the queues and their invariants are in ./reads.ts. */
+/** How leaders and followers handle linearizable reads. The queues and their invariants are in ./reads.ts. */
 
 import { logIndex, type NodeId } from '../../types.js';
 import { answerPatience } from '../config.js';
@@ -7,7 +7,7 @@ import { answer, type Reader } from './reads.js';
 import { wantRound } from './rounds.js';
 import { send, type CoreState, type Leading } from '../state.js';
 
-/** Reads of callers on this node that arrived together. */
+/** Handles reads of local callers that arrived together. */
 export function onRead(state: CoreState, requests: readonly number[]): void {
   const { leading, leader, reads } = state;
   const deadline = state.now + answerPatience(state.config);
@@ -23,8 +23,8 @@ export function onRead(state: CoreState, requests: readonly number[]): void {
 }
 
 /**
- * The leader is alive but has not answered: the question or its answer was lost, as happens while a
- * restarted node is still being connected. Asked again under the same number, so a second answer is ignored.
+ * The leader is alive but has not answered: the request or its reply was lost, as happens while a restarted node is still connecting. The
+ * request is sent again under the same number, so a second reply is ignored.
  */
 export function askAgain(state: CoreState, leader: NodeId): void {
   const { now, term, config, reads } = state;

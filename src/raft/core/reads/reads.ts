@@ -14,7 +14,7 @@ import type { Nanos } from '../config.js';
 import type { Effect } from '../effects.js';
 import type { Prng } from '../prng.js';
 
-/** Batches of reads that wait at once, of each kind. */
+/** The most batches of reads that may wait in each queue. */
 const MAX_WAITING = 4096;
 
 export type Reader =
@@ -47,7 +47,7 @@ export class Reads {
   #confirming: Confirming[] = [];
   /** Follower: waiting for the leader's answer. */
   readonly #asked = new Map<number, Asking>();
-  /** Confirmed, waiting until that is applied here. */
+  /** Confirmed reads, waiting until their index is applied here. */
   #applying: Applying[] = [];
   #earliestDeadline: Nanos = Infinity;
   #nextRequest: number;
@@ -76,7 +76,7 @@ export class Reads {
     return true;
   }
 
-  /** Something waits for a round, and none that would answer earlier reads is under way. */
+  /** Whether reads wait for a round, and no round for earlier reads is under way. */
   get wantRound(): boolean {
     return this.#waiting.length > 0 && this.#confirming.length === 0;
   }
@@ -85,7 +85,7 @@ export class Reads {
     return this.#confirming.length > 0;
   }
 
-  /** All that wait are answered by this round. */
+  /** Assigns all waiting reads to this round. */
   roundBegan(round: number, commit: LogIndex): void {
     if (this.#waiting.length === 0) return;
     this.#confirming.push({ round, index: commit, readers: this.#waiting });
@@ -132,7 +132,7 @@ export class Reads {
     return asked;
   }
 
-  /** There is another leader, or none. @returns the reads that the former one was asked for */
+  /** Called when the leader changes. @returns the reads that were sent to the former leader */
   dropAsked(): readonly number[] {
     const dropped = [...this.#asked.values()].flatMap((one) => one.requests);
     this.#asked.clear();
@@ -168,7 +168,7 @@ export class Reads {
       answer(out, one.requests, { status: 'unknown' });
       return false;
     };
-    // A peer that asked has its own deadline.
+    // A peer's read does not expire here: the peer has its own deadline.
     const waits = (reader: Reader): boolean => reader.from === 'peer' || stays(reader);
     this.#waiting = this.#waiting.filter(waits);
     this.#confirming = this.#confirming.map((one) => ({ ...one, readers: one.readers.filter(waits) }));

@@ -1,6 +1,6 @@
 /**
- * Rounds of heartbeats. They keep the followers quiet, show the leader that a majority still hears it, and confirm
- * the reads that wait (./reads.ts): so a read may start a round of its own.
+ * Rounds of heartbeats. They keep followers from campaigning, show the leader that a majority still hears it, and confirm waiting reads
+ * (./reads.ts). A read may therefore start a round of its own.
  */
 
 import type { NodeId } from '../../types.js';
@@ -14,8 +14,8 @@ export function heartbeat(state: CoreState, leading: Leading): void {
   const { term, commit, compaction } = state;
   leading.heartbeatAt = state.now + state.config.heartbeat;
   const round = ++leading.round;
-  // By time, not by rounds, because every read starts a round. Counted in rounds, "two heartbeats ago" would
-  // be too recent for a distant peer, and a round would be forgotten before the peer's reply to it arrives.
+  // Rounds are remembered by time and not by number, because every read starts a round. Otherwise "two heartbeats ago" would be too recent
+  // for a distant peer, and a round would be forgotten before the peer's reply to it arrives.
   const remembered = state.now >= leading.rememberAt;
   if (remembered) {
     leading.rememberAt = leading.heartbeatAt;
